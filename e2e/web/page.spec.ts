@@ -89,6 +89,34 @@ test('it hides processes, disks and ports, saves its settings, and asks before a
   expect(dialogs).toHaveLength(1)
 })
 
+test('a reload during a lesson says that the user’s ring is gone, if that had work', async ({ win, lab }) => {
+  const { page } = win
+  const lesson = page.getByRole('region', { name: /^Lesson: Hashing/ })
+  page.on('dialog', (dialog) => void dialog.accept())
+  await page.goto(WEB_URL)
+  await expect(win.health).toHaveText(USUAL_HEALTH)
+  await lab.call('key.put', { key: 'mine', value: { encoding: 'utf8', data: 'work' } })
+  await win.command('Hashing on a circle')
+  await win.button('Begin').click()
+  await expect(lesson).toContainText('Answer first')
+  await page.reload()
+  await expect(win.messages).toContainText('the previous ring is gone')
+  await expect(lesson).toContainText('Answer first')
+  await page.reload()
+  await expect(lesson).toContainText('Answer first')
+  await expect(page.getByText('the previous ring is gone')).toHaveCount(0)
+})
+
+test('leaving the page asks while actions are recorded', async ({ win }) => {
+  const objects = () => win.page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
+  await win.page.goto(WEB_URL)
+  await expect(win.health).toHaveText(USUAL_HEALTH)
+  await win.showTab('Scenarios')
+  expect(await objects()).toBe(false)
+  await win.button('Record my actions').click()
+  await expect.poll(objects).toBe(true)
+})
+
 test('links start the paper’s ring or a lesson, and copied links name the file', async ({ win, lab }) => {
   const { page } = win
   await page.goto(`${WEB_URL}#/ring/paper`)

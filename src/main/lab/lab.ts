@@ -1,4 +1,5 @@
 /** The lab's public face: runs the contract's commands and streams state changes. */
+import { traitsOf } from '../../shared/api/commands'
 import type { Accepted, Caller, CommandName, Reply } from '../../shared/api/contract'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Update } from '../../shared/model/schemas/stream'
@@ -61,6 +62,9 @@ export class Lab {
       const value = await this.#parts.ring.run(command, request, (ring) => {
         if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
         if (caller === 'program' && meant === undefined) this.#parts.ring.checkUserRing(command, request)
+        // What a lesson has cut off stays listed when the user's ring returns.
+        if (traitsOf(command).role === 'replaces' && !this.#parts.ring.isTemporary)
+          this.model.expiredTasks = this.model.tasks.filter(({ state }) => state !== 'running')
         const run = () => this.#run(this.#commandsOn(ring), command, request, caller)
         return this.#parts.scenarioRecording.watcher?.during(command, request, run) ?? run()
       })

@@ -31,7 +31,7 @@ export interface BlockParts {
 
 /** The transferable form without counts, for a consumer that only searches the block. */
 export function packedParts({ bounds, detail, parts }: Block): BlockParts {
-  return { bounds, detail, ...parts, rpcs: 0, timeline: { seconds: [], lags: [], events: [] } }
+  return { bounds, detail, ...parts, rpcs: 0, timeline: { seconds: [], lags: [], writes: [], events: [] } }
 }
 
 /** The intact blocks, oldest first, and a message for each damaged one. */

@@ -1,7 +1,8 @@
 /** Per-second statistics of a run, so that charts can show all of it without opening any block. */
 import { TRAFFIC_TYPES } from '../../shared/model/events'
 import type { LoadView } from '../../shared/model/types'
-import type { SecondSample, Timeline } from '../../shared/recording/types'
+import type { SecondSample, Timeline, WriteSample } from '../../shared/recording/types'
+import { joinedWrites, writesAfter } from '../../shared/recording/writes'
 import type { Batch } from '../../shared/model/schemas/stream'
 
 /** One hour. */
@@ -13,6 +14,7 @@ export class TimelineWriter {
   #load: LoadView
   #seconds: SecondSample[] = []
   #lags: Timeline['lags'] = []
+  #writes: readonly WriteSample[] = []
   #events: Timeline['events'] = []
 
   /** `load` holds the counters before the first batch. */
@@ -24,6 +26,7 @@ export class TimelineWriter {
     for (const event of events) if (!TRAFFIC_TYPES.has(event.type)) this.#events.push(event)
     // Trim only occasionally, because trimming copies the array.
     if (this.#events.length > MOST_EVENTS * 2) this.#events = this.#events.slice(-MOST_EVENTS)
+    this.#writes = writesAfter(this.#writes, events)
     const second = this.#secondOf(atMs)
     second.rpcs += rpcs
     second.dropped += droppedPulses
@@ -37,9 +40,9 @@ export class TimelineWriter {
   }
 
   /** Appends another timeline. */
-  join({ seconds, lags, events }: Timeline): void {
+  join({ seconds, lags, writes, events }: Timeline): void {
     this.#events = [...this.#events, ...events].slice(-MOST_EVENTS)
-
+    this.#writes = joinedWrites(this.#writes, writes)
     for (const one of seconds) {
       const second = this.#secondOf(one.atMs)
       for (const name of ['rpcs', 'requests', 'bytes', 'dropped'] as const) second[name] += one[name]
@@ -50,7 +53,7 @@ export class TimelineWriter {
   /** The timeline, with the last `most` events. */
   read(most = MOST_EVENTS): Timeline {
     const events = most === 0 ? [] : this.#events.slice(-most)
-    return { seconds: [...this.#seconds], lags: [...this.#lags], events }
+    return { seconds: [...this.#seconds], lags: [...this.#lags], writes: [...this.#writes], events }
   }
 
   #secondOf(ms: number): SecondSample {

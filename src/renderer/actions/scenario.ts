@@ -1,5 +1,6 @@
 /** Actions that edit a scenario, run it in the lab, or record one from what the user does. */
 import type { ScenarioIssue, ScenarioOutline, ShippedScenario } from '../../shared/formats/scenario'
+import type { ScenarioView } from '../../shared/model/types'
 import { QUIT_EVENT } from '../../shared/api/quitting'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
@@ -9,6 +10,8 @@ import { chooseJsonFile } from './file'
 import { readOnlyReason, windowStore } from '../state/window/lab'
 import { failureMessage, requestOrToast } from './lab'
 import { returnToParkedRing } from './parked-ring'
+import { IS_IN_TAB } from '../ui/runtime'
+import { readStored, writeStored } from '../ui/storage'
 import { createStore, useStore } from '../ui/store'
 import { confirmFirst, prefer, toast } from './window'
 import { download, isDesktop } from './download'
@@ -28,7 +31,6 @@ interface EditorState {
   outline: ScenarioOutline | null
   /** Whether the tab shows the text rather than the outline. */
   isEditing: boolean
-  isRecording: boolean
 }
 
 const editor = createStore<EditorState>({
@@ -38,8 +40,7 @@ const editor = createStore<EditorState>({
   issues: [],
   name: null,
   outline: null,
-  isEditing: false,
-  isRecording: false
+  isEditing: false
 })
 
 export const useScenarioEditor = (): EditorState => useStore(editor, (state) => state)
@@ -71,11 +72,14 @@ function isUnsaved(): boolean {
   return text !== savedText && text.trim() !== ''
 }
 
+const isRecording = (): boolean => windowStore.get().live.recordsActions === true
+
 /** Makes closing the window ask first if that would lose a scenario, until the returned function is called. */
 export function guardScenario(): () => void {
   const type = isDesktop() ? QUIT_EVENT : 'beforeunload'
   const object = (event: Event): void => {
-    if (isUnsaved() || editor.get().isRecording) event.preventDefault()
+    // A served lab goes on recording without its window.
+    if (isUnsaved() || (isRecording() && (IS_IN_TAB || isDesktop()))) event.preventDefault()
   }
   addEventListener(type, object)
   return () => removeEventListener(type, object)
@@ -157,8 +161,9 @@ export function runScenario(options: { guided: boolean }): void {
     if (began === null) return
     // A guided scenario has its own panel, which keeps the ring until it is closed.
     if (guided) return prefer({ drawerOpen: false })
-    await hasEnded(began.scenario.startedAtMs)
-    if (windowStore.get().live.aside !== undefined) await returnToParkedRing()
+    ownRun = runName(began.scenario)
+    writeStored(OWN_RUN_KEY, ownRun, 'sessionStorage')
+    returnIfEnded()
   }
   if (live.nodes.length === 0) return void run()
   const verb = guided ? 'Play' : 'Run'
@@ -170,33 +175,33 @@ export function runScenario(options: { guided: boolean }): void {
   })
 }
 
-/** Resolves when the lab reports that the scenario started at `startedAtMs` has ended. */
-function hasEnded(startedAtMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    const poll = (): void => {
-      const { scenario } = windowStore.get().live
-      if (scenario === null || scenario.startedAtMs < startedAtMs || scenario.state === 'running') return
-      unsubscribe()
-      resolve()
-    }
-    const unsubscribe = windowStore.subscribe(poll)
-    poll()
-  })
+const OWN_RUN_KEY = 'torus-lab.scenario-run'
+/** The unguided run that this window started, even before a reload. The user's ring must return after it. */
+let ownRun = readStored(OWN_RUN_KEY, 'sessionStorage')
+
+const runName = ({ startedAtMs }: ScenarioView): string => `${windowStore.get().live.startedAt} ${startedAtMs}`
+
+function returnIfEnded(): void {
+  const { scenario, aside } = windowStore.get().live
+  if (scenario === null || scenario.state === 'running' || ownRun !== runName(scenario)) return
+  ownRun = null
+  writeStored(OWN_RUN_KEY, null, 'sessionStorage')
+  if (aside !== undefined) void returnToParkedRing()
 }
+windowStore.subscribe(returnIfEnded)
 
 /** Ends the run and clears its faults. */
 export const stopScenario = (): void => void requestOrToast('scenario.stop', {})
 
 /** Starts or stops recording the user's actions. On stopping, the scenario appears in the editor. */
 export function toggleRecording(): void {
-  if (editor.get().isRecording) confirmReplacing(() => setRecording(false))
+  if (isRecording()) confirmReplacing(() => setRecording(false))
   else void setRecording(true)
 }
 
 async function setRecording(on: boolean): Promise<void> {
   const answer = await sendRequest('scenario.record', { on })
   if (!answer.ok) return toast('bad', failureMessage(answer.error))
-  editor.update((state) => ({ ...state, isRecording: answer.value.recording }))
   const { text, warning } = answer.value
   if (text === null) return
   if (warning !== undefined) toast('warn', warning)

@@ -231,7 +231,7 @@ export class FixtureConnection implements LabConnection {
 
   readonly #handlers: Handlers = {
     'lab.state': () => this.state(),
-    'record.tape': () => ({ seconds: [], lags: [], events: [] }),
+    'record.tape': () => ({ seconds: [], lags: [], writes: [], events: [] }),
     'lab.start': async ({ count, ids = [], sampleKeys = 0 }) => {
       this.#nextPort = 50_051
       const nodes: string[] = []

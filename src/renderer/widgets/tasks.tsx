@@ -6,10 +6,13 @@ import { toast } from '../actions/window'
 import { shallowEqual, useLab, useWindow, windowStore } from '../state/window/lab'
 import { cancelTask } from '../actions/lab'
 
+const isRunning = ({ state }: TaskView): boolean => state === 'running'
+
 /** Long-running tasks, each with its progress and a Cancel button. */
 export function Tasks() {
   const tasks = useLab((lab) => lab.tasks)
-  const running = tasks.filter((task) => task.state === 'running')
+  // A restore runs while the window still shows its file.
+  const running = useWindow(({ live }) => live.tasks.filter(isRunning), shallowEqual)
   if (running.length > 0) return <TaskList running={running} className="task-line" />
   // A ring returns from a lesson by a task of its own, which must not hide what the lesson cut off.
   const last = tasks.findLast(({ state, title }) => state !== 'done' || !title.startsWith('Restore '))
@@ -39,7 +42,7 @@ export function useCutOffWarning(): void {
 export function useUnseenTasks(): readonly TaskView[] {
   return useWindow(({ live, preferences, sheet }) => {
     const isShown = sheet === 'records' || (preferences.drawerOpen && preferences.drawerPanel === 'keys')
-    return isShown ? [] : live.tasks.filter((task) => task.state === 'running')
+    return isShown ? [] : live.tasks.filter(isRunning)
   }, shallowEqual)
 }
 

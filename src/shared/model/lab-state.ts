@@ -30,6 +30,7 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     ...(batch.stabilizeAt === undefined ? {} : { stabilizeAt: batch.stabilizeAt }),
     breaks: batch.breaks ?? state.breaks,
     scenario: batch.scenario ?? state.scenario,
+    ...(batch.recordsActions === undefined ? {} : { recordsActions: batch.recordsActions }),
     workload: batch.workload ?? state.workload,
     settings: batch.settings ?? state.settings,
     keys: batch.keys ?? state.keys,

@@ -66,11 +66,13 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
         if (watcher !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
         if (model.live().length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
         lab.scenarioRecording.watcher = new ActionWatcher(lab)
+        model.setRecordsActions(true)
         await lab.scenarioRecording.watcher.started
         return { recording: true, text: null }
       }
       if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
       lab.scenarioRecording.watcher = null
+      model.setRecordsActions(false)
       return { recording: false, ...(await watcher.finish()) }
     }
   }

@@ -41,7 +41,8 @@ export function isEmpty(changes: Changes): boolean {
   const { clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load } =
     changes
   const parts = [clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load]
-  return lists === 0 && [...parts, changes.followed, changes.keyRevision].every((change) => change === undefined)
+  const { followed, keyRevision, recordsActions } = changes
+  return lists === 0 && [...parts, followed, keyRevision, recordsActions].every((change) => change === undefined)
 }
 
 /** Whether a host's batch can change a list of keys. A key's owner and holders depend on which nodes are live. */
@@ -59,14 +60,6 @@ export function addKeyCounts(events: readonly LabEvent[], nodes: ReadonlyMap<Id,
   }
 }
 
-/**
- * The tasks that stay listed when the ring that began at `sinceMs` ends. Exports go on, and the user must learn what was
- * cut off. A cancelled task of an earlier ring is dropped once a later task has finished.
- */
-export function tasksAfterRing(tasks: readonly TaskView[], sinceMs: number): TaskView[] {
-  const lastDone = tasks.map(({ state }) => state).lastIndexOf('done')
-  return tasks.filter(
-    ({ state, startedAtMs }, i) =>
-      state === 'running' || (state === 'cancelled' && (startedAtMs >= sinceMs || i > lastDone))
-  )
-}
+/** The tasks that stay listed when a ring ends. Exports go on, and the user must learn what was cut off. */
+export const tasksAfterRing = (tasks: readonly TaskView[], expired: readonly TaskView[]): TaskView[] =>
+  tasks.filter((task) => task.state === 'running' || (task.state === 'cancelled' && !expired.includes(task)))

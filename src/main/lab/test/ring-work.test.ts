@@ -54,6 +54,16 @@ test('a lesson cancels an import, which stays listed with the number of keys tha
   expect(lab.model.tasks).toEqual([])
 })
 
+test('a task is listed after the reset that cancelled it, but not after the next', async () => {
+  await started(4, 0)
+  const { task } = await ok(lab, 'key.import', importOf(3000))
+  await ok(lab, 'lab.reset', { confirm: true })
+  await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
+  expect(lab.model.tasks).toMatchObject([{ task: task.task, state: 'cancelled' }])
+  await ok(lab, 'lab.reset', { confirm: true })
+  expect(lab.model.tasks).toEqual([])
+})
+
 test('an import that is still being parsed fails with its ring', async () => {
   let finishParsing = (): void => {}
   const reader: TextReader = {

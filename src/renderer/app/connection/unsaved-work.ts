@@ -1,6 +1,5 @@
 /** A lab in a tab ends with its page. This asks before that loses work, and says so afterwards. */
 import { withKeyboard } from '../../ui/layout'
-import { parseLink } from '../../actions/links'
 import { toast } from '../../actions/window'
 import { readStored, writeStored } from '../../ui/storage'
 import { keyLabel } from '../../ui/key-label'
@@ -9,14 +8,11 @@ import { keyLabel } from '../../ui/key-label'
 const STORAGE_KEY = 'torus-lab.unsaved'
 const LOST = `The page was reloaded, so the previous ring is gone. To keep a ring, export a snapshot${withKeyboard(` (${keyLabel('ctrl+e')})`)}.`
 
-/** A reload returns to the same step of a lesson. */
-const isInLesson = (): boolean => parseLink(location.hash)?.kind === 'lesson'
-
 const confirmLeaving = (event: BeforeUnloadEvent): void => event.preventDefault()
 
 /** Reports work that the previous page in this tab lost. Returns the function to call when work is done or saved. */
 export function guardUnsavedWork(): (isUnsaved: boolean) => void {
-  if (swapFlag(false) && !isInLesson()) toast('warn', LOST)
+  if (swapFlag(false)) toast('warn', LOST)
   return (isUnsaved) => {
     swapFlag(isUnsaved)
     if (isUnsaved) addEventListener('beforeunload', confirmLeaving)

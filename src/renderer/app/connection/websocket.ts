@@ -65,11 +65,20 @@ class ReconnectingSocket {
   #isClosed = false
   /** Whether the socket is waiting to reconnect, on a timer or on request. */
   #isWaiting = false
+  /** Resolves when the first attempt to connect has succeeded or failed; null afterwards. */
+  #firstAttempt: Promise<void> | null
 
   constructor(options: SocketConnectionOptions, events: WireEvents) {
     this.#options = options
     this.#events = events
-    this.#open()
+    const socket = this.#open()
+    this.#firstAttempt = new Promise((resolve) => {
+      const end = (): void => {
+        this.#firstAttempt = null
+        resolve()
+      }
+      for (const type of ['open', 'close'] as const) socket.addEventListener(type, end)
+    })
   }
 
   send(frame: SocketFromWindow): void {
@@ -78,6 +87,8 @@ class ReconnectingSocket {
   }
 
   call(command: string, request: unknown): Promise<Reply> {
+    // Panels that are open when the page loads ask at once, and only once.
+    if (this.#firstAttempt !== null) return this.#firstAttempt.then(() => this.call(command, request))
     if (this.#socket?.readyState !== WebSocket.OPEN)
       return Promise.resolve(refused('unavailable', `no connection to the lab: ${command} was not sent`))
     const id = ++this.#lastCall
@@ -95,7 +106,7 @@ class ReconnectingSocket {
     this.#socket?.close()
   }
 
-  #open(): void {
+  #open(): WebSocket {
     clearTimeout(this.#timer)
     this.#isWaiting = false
     const socket = this.#options.connect()
@@ -108,6 +119,7 @@ class ReconnectingSocket {
     // A close event follows and is handled below.
     socket.addEventListener('error', () => {})
     socket.addEventListener('close', ({ reason }) => void this.#lost(reason))
+    return socket
   }
 
   #take(frame: SocketToWindow): void {

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState, type RefObject } from 'react'
 import type { ScenarioIssue, ShippedScenario } from '../../../shared/formats/scenario'
 import { plural } from '../../../shared/util/words'
 import type { ScenarioView } from '../../../shared/model/types'
-import { useLab, useReadOnlyReason } from '../../state/window/lab'
+import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import {
   editScenario,
   chooseScenarioFile,
@@ -37,7 +37,8 @@ export function ScenariosTab() {
 }
 
 function Tools() {
-  const { text, issues, name, outline, isEditing, isRecording } = useScenarioEditor()
+  const { text, issues, name, outline, isEditing } = useScenarioEditor()
+  const isRecording = useWindow(({ live }) => live.recordsActions === true)
   const running = useLab((lab) => lab.scenario?.state === 'running')
   const readOnly = useReadOnlyReason()
   const reason =

@@ -6,6 +6,8 @@ import { type Episode, episodesAfter } from '../../../shared/model/episodes'
 import type { Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
 import type { HealthView, LossCause, NodeState } from '../../../shared/model/types'
+import type { WriteSample } from '../../../shared/recording/types'
+import { keyBucketOf, MAX_KEY_BUCKETS } from '../../../shared/recording/writes'
 import { actWords } from '../../../shared/wording/events'
 
 /** A user action. */
@@ -73,8 +75,6 @@ export interface TimelineModel {
 }
 
 export const MAX_MARKS = 2_000
-export const MAX_KEY_BUCKETS = 2_400
-export const KEY_BUCKET_MS = 500
 
 export const EMPTY_MODEL: TimelineModel = {
   lastSeq: 0,
@@ -148,9 +148,6 @@ function note(draft: Draft, event: Recorded): void {
     case 'fault':
       noteFault(draft, event)
       break
-    case 'record-written':
-      if (event.cause === 'put' || event.cause === 'delete') bucketAt(draft, atMs).written++
-      break
     case 'transfer': {
       const before = draft.moving.get(event.transfer) ?? 0
       if (event.moved > before) bucketAt(draft, atMs).moved += event.moved - before
@@ -179,7 +176,7 @@ function noteHealth(draft: Draft, level: HealthSpan['level'], { atMs, lagMs }: R
 
 /** The bucket for a time. Backfilled history can create older buckets after newer ones. */
 function bucketAt(draft: Draft, atMs: number): KeyBucket {
-  const start = Math.floor(atMs / KEY_BUCKET_MS) * KEY_BUCKET_MS
+  const start = keyBucketOf(atMs)
   let index = draft.keys.length
   while (index > 0 && (draft.keys[index - 1]?.atMs ?? 0) >= start) index--
   const old = draft.keys[index]
@@ -188,10 +185,11 @@ function bucketAt(draft: Draft, atMs: number): KeyBucket {
   return bucket
 }
 
-/** Clears a model except for its write counts, which came from live traffic and cannot be read back. */
-export function writesOnly(model: TimelineModel): TimelineModel {
-  const keys = model.keys.filter((bucket) => bucket.written > 0).map((bucket) => ({ ...bucket, moved: 0 }))
-  return { ...EMPTY_MODEL, keys }
+/** Sets the written keys, which the log does not have because they are traffic. */
+export function withWrites(model: TimelineModel, writes: readonly WriteSample[]): TimelineModel {
+  const buckets = new Map(model.keys.map((bucket) => [bucket.atMs, bucket]))
+  for (const { atMs, written } of writes) buckets.set(atMs, { atMs, written, moved: buckets.get(atMs)?.moved ?? 0 })
+  return { ...model, keys: [...buckets.values()].sort((a, b) => a.atMs - b.atMs).slice(-MAX_KEY_BUCKETS) }
 }
 
 const DOWN: ReadonlySet<NodeState | null> = new Set<NodeState | null>(['crashed', 'hung', 'failed'])

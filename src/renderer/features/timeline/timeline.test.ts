@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { LabEvent, Recorded } from '../../../shared/model/events'
-import { downSteps, EMPTY_MODEL, extended, MAX_MARKS, writesOnly } from './timeline-model'
+import { writesAfter } from '../../../shared/recording/writes'
+import { downSteps, EMPTY_MODEL, extended, MAX_MARKS, withWrites } from './timeline-model'
 import {
   faultSpans,
   healthSpans,
@@ -125,7 +126,7 @@ describe('the timeline model', () => {
     expect(first.keys).toEqual([{ atMs: 0, written: 0, moved: 10 }])
   })
 
-  test('loading earlier events keeps the writes that arrived live, and counts each once', () => {
+  test('writes and moved keys share their buckets, and each write counts once', () => {
     const write: LabEvent = {
       type: 'record-written',
       node: 'a',
@@ -136,9 +137,10 @@ describe('the timeline model', () => {
       cause: 'put'
     }
     const old = [user(100, 'put k'), transfer(150, 4, 'started')]
-    const received = extended(EMPTY_MODEL, [at(2_000, write), at(2_100, write)])
-    expect(extended(writesOnly(received), old).keys).toEqual([
-      { atMs: 0, written: 0, moved: 4 },
+    const first = writesAfter([], [at(2_000, write)])
+    const writes = writesAfter(first, [at(2_100, write), at(120, write)])
+    expect(withWrites(withWrites(extended(EMPTY_MODEL, old), first), writes).keys).toEqual([
+      { atMs: 0, written: 1, moved: 4 },
       { atMs: 2_000, written: 2, moved: 0 }
     ])
   })

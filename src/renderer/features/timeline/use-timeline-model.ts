@@ -1,17 +1,19 @@
 import { useEffect } from 'react'
 import { pacer } from '../../state/window/user-activity'
 import { sessionLab, windowStore } from '../../state/window/lab'
-import { subscribeTraffic } from '../../state/queries/traffic'
 import { createStore, useStore } from '../../ui/store'
 import type { Recorded } from '../../../shared/model/events'
-import { type TimelineModel, EMPTY_MODEL, extended, writesOnly } from './timeline-model'
+import type { WriteSample } from '../../../shared/recording/types'
+import { type TimelineModel, EMPTY_MODEL, extended, withWrites } from './timeline-model'
 
 interface ModelState {
   source: string
+  /** The writes that the model includes. */
+  writes: readonly WriteSample[]
   model: TimelineModel
 }
 
-const NOTHING: ModelState = { source: '', model: EMPTY_MODEL }
+const NOTHING: ModelState = { source: '', writes: [], model: EMPTY_MODEL }
 const store = createStore<ModelState>(NOTHING)
 
 /** The number of subscribed components. The model is updated only while there is one. */
@@ -33,33 +35,20 @@ export function useTimelineModel(): TimelineModel {
 }
 
 function listen(): () => void {
-  const traffic: Recorded[] = []
-  // Record writes are traffic events, which the log omits, so collect them as they arrive.
-  const stopTraffic = subscribeTraffic((batch) => {
-    for (const event of batch.events) if (event.type === 'record-written') traffic.push(event)
-  })
-  const grow = () => {
-    const received = traffic.splice(0)
-    store.update((before) => grown(before, received))
-  }
+  const grow = (): void => store.update(grown)
   grow()
-  const stopTicks = pacer.subscribe(grow)
-  return () => {
-    stopTicks()
-    stopTraffic()
-  }
+  return pacer.subscribe(grow)
 }
 
-function grown(before: ModelState, received: readonly Recorded[]): ModelState {
+function grown(before: ModelState): ModelState {
   const state = windowStore.get()
-  const { events, startedAt } = sessionLab(state)
+  const { events, writes, startedAt } = sessionLab(state)
   const source = `${state.snapshot === null ? 'live' : 'file'} ${startedAt}`
-  const other = before.source !== source
-  const again = other || (events[0]?.seq ?? Infinity) < before.model.firstSeq
-  const base = other ? EMPTY_MODEL : again ? writesOnly(before.model) : before.model
-  const fresh = [...received, ...events.slice(firstAfter(events, base.lastSeq))].sort((a, b) => a.seq - b.seq)
-  const model = extended(base, fresh)
-  return model === before.model && !again ? before : { source, model }
+  const again = before.source !== source || (events[0]?.seq ?? Infinity) < before.model.firstSeq
+  const base = again ? EMPTY_MODEL : before.model
+  const folded = extended(base, events.slice(firstAfter(events, base.lastSeq)))
+  const model = again || writes !== before.writes ? withWrites(folded, writes) : folded
+  return model === before.model ? before : { source, writes, model }
 }
 
 /** Index of the first event after `seq`; events are in order. */

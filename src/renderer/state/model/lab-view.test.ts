@@ -126,6 +126,18 @@ describe('a batch', () => {
     expect(view.traffic).toHaveLength(MAX_TRAFFIC)
   })
 
+  it('keeps the calls of requests while maintenance fills the traffic, also when reading back', () => {
+    const calls = (from: number, length: number, kind: 'request' | 'maintenance') =>
+      Array.from({ length }, (_, i) => ({ ...rpc(from + i), kind }) as Recorded)
+    const [request, idle] = [calls(11, 3, 'request'), calls(14, MAX_TRAFFIC * 2, 'maintenance')]
+    const retained = [...request, ...idle.slice(-MAX_TRAFFIC)]
+    const { view } = applyUpdate(applyUpdate(start, batch(request), 6).view, batch(idle), 7)
+    expect(view.traffic.map(({ seq }) => seq)).toEqual(retained.map(({ seq }) => seq))
+    expect(backfilled(backfilled(start, idle), request).traffic).toEqual(retained)
+    const load = calls(view.seq + 1, MAX_TRAFFIC * 3, 'request')
+    expect(applyUpdate(view, batch(load), 8).view.traffic).toHaveLength(MAX_TRAFFIC)
+  })
+
   it('counts RPCs per quarter second, and quiet buckets as zero', () => {
     const at = (view: LabView, atMs: number, rpcs: number) => applyUpdate(view, batch([], { atMs, rpcs }), 6).view
     const view = at(at(at(at(start, 1_010, 4), 1_200, 2), 1_260, 7), 2_000, 1)
@@ -169,7 +181,12 @@ describe('backfilled history', () => {
 it('merges samples from before the subscription, and keeps its own seconds', () => {
   const second = (atMs: number, rpcs: number) => ({ atMs, rpcs, requests: 0, bytes: 0, dropped: 0 })
   const view = { ...EMPTY_LAB, seconds: [second(2000, 7)], rateOpen: { atMs: 1500, rpcs: 0 } }
-  const filled = withTimeline(view, { seconds: [second(0, 4), second(1000, 8), second(2000, 9)], lags: [], events: [] })
+  const filled = withTimeline(view, {
+    seconds: [second(0, 4), second(1000, 8), second(2000, 9)],
+    lags: [],
+    writes: [],
+    events: []
+  })
   expect(filled.seconds.map(({ rpcs }) => rpcs)).toEqual([4, 8, 7])
   expect(filled.rates.map(({ atMs, rpcs }) => [atMs, rpcs])).toEqual(
     [0, 250, 500, 750, 1000, 1250].map((atMs) => [atMs, atMs < 1000 ? 1 : 2])

@@ -2,7 +2,8 @@
 import { TRAFFIC_TYPES, type Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
 import { foldBatch, inRingOrder } from '../../../shared/model/lab-state'
-import type { SecondSample, Timeline } from '../../../shared/recording/types'
+import type { SecondSample, Timeline, WriteSample } from '../../../shared/recording/types'
+import { joinedWrites, writesAfter } from '../../../shared/recording/writes'
 import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../../shared/model/types'
 import type { Update, Batch } from '../../../shared/model/schemas/stream'
 
@@ -49,6 +50,8 @@ export interface LabView extends LabState {
   /** Closed seconds, oldest first, and the one still open. */
   seconds: readonly SecondSample[]
   secondOpen: SecondSample
+  /** Written keys over time, oldest first. */
+  writes: readonly WriteSample[]
   /** The host's event-loop lag, at most one sample a second, oldest first. */
   lags: readonly LagView[]
   /** `rpcPerSecond` of each node, one sample a second, oldest first. */
@@ -100,6 +103,7 @@ export const EMPTY_LAB: LabView = {
   rateOpen: { atMs: 0, rpcs: 0 },
   seconds: [],
   secondOpen: { atMs: 0, rpcs: 0, requests: 0, bytes: 0, dropped: 0 },
+  writes: [],
   lags: [],
   nodeRates: new Map(),
   droppedTraffic: 0,
@@ -131,6 +135,7 @@ function applyState(view: LabView, state: LabState, nowMs: number): Applied {
       aside: state.aside,
       clockLag: state.clockLag,
       followed: state.followed,
+      recordsActions: state.recordsActions,
       flights: state.flights,
       stabilizeAt: state.stabilizeAt,
       loaded: true,
@@ -157,8 +162,9 @@ function applyBatch(view: LabView, batch: Batch, nowMs: number): Applied {
     receivedAtMs: nowMs,
     byId: state.nodes === view.nodes ? view.byId : indexed(state.nodes),
     events: bounded(view.events, log, MAX_EVENTS),
-    traffic: bounded(view.traffic, traffic, MAX_TRAFFIC),
+    traffic: traffic.length === 0 ? view.traffic : recentTraffic([...view.traffic, ...traffic]),
     lookups: bounded(view.lookups, log.flatMap(lookupOf), MAX_LOOKUPS),
+    writes: writesAfter(view.writes, traffic),
     ...countRates(view, batch),
     ...countSeconds(view, batch),
     droppedTraffic: view.droppedTraffic + batch.droppedPulses,
@@ -173,19 +179,19 @@ export function backfilled(view: LabView, recorded: readonly Recorded[]): LabVie
   const log = merged(
     view.events,
     recorded.filter((event) => !isTraffic(event)),
-    MAX_EVENTS
+    (all) => all.slice(-MAX_EVENTS)
   )
   const found = log.flatMap(lookupOf)
   return {
     ...view,
     events: log,
-    traffic: merged(view.traffic, recorded.filter(isTraffic), MAX_TRAFFIC),
+    traffic: merged(view.traffic, recorded.filter(isTraffic), recentTraffic),
     lookups: found.length > view.lookups.length ? found.slice(-MAX_LOOKUPS) : view.lookups
   }
 }
 
 /** Merges in samples that predate the subscription, and keeps the seconds that the view counted itself. Pure. */
-export function withTimeline(before: LabView, { seconds, lags, events }: Timeline): LabView {
+export function withTimeline(before: LabView, { seconds, lags, writes, events }: Timeline): LabView {
   const view = backfilled(before, events)
   const countedMs = view.seconds[0]?.atMs ?? view.secondOpen.atMs
   const ratedMs = view.rates[0]?.atMs ?? view.rateOpen.atMs
@@ -201,15 +207,29 @@ export function withTimeline(before: LabView, { seconds, lags, events }: Timelin
     ...view,
     seconds: [...seconds.filter(isBefore(countedMs)), ...view.seconds].slice(-MAX_SECONDS),
     lags: [...lags.filter(isBefore(view.lags[0]?.atMs ?? Infinity)), ...view.lags].slice(-MAX_SECONDS),
+    // Both may have counted the same writes.
+    writes: joinedWrites(writes, view.writes, Math.max),
     rates: [...rates.filter(isBefore(ratedMs)), ...view.rates].slice(-MAX_RATES)
   }
 }
 
-function merged(have: readonly Recorded[], more: readonly Recorded[], max: number): readonly Recorded[] {
+/** The latest traffic, and the latest calls of requests, which maintenance would push out within a minute or two. */
+function recentTraffic(all: readonly Recorded[]): readonly Recorded[] {
+  let requestCalls = 0
+  const isRetained = (event: Recorded, newer: number): boolean =>
+    (event.type === 'rpc' && event.kind === 'request' && requestCalls++ < MAX_TRAFFIC) || newer < MAX_TRAFFIC
+  return all.toReversed().filter(isRetained).reverse()
+}
+
+function merged(
+  have: readonly Recorded[],
+  more: readonly Recorded[],
+  trim: (all: readonly Recorded[]) => readonly Recorded[]
+): readonly Recorded[] {
   const known = new Set(have.map((event) => event.seq))
   const added = more.filter((event) => !known.has(event.seq))
   if (added.length === 0) return have
-  return [...added, ...have].sort((a, b) => a.seq - b.seq).slice(-max)
+  return trim([...added, ...have].sort((a, b) => a.seq - b.seq))
 }
 
 /** Sorts and indexes a state's nodes, which may come from a file. */

@@ -40,7 +40,8 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     density,
     copies,
     batch.keyRevision,
-    batch.followed
+    batch.followed,
+    batch.recordsActions
   ].every((change) => change === undefined)
   return (
     changes === 0 &&

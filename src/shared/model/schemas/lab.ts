@@ -192,6 +192,8 @@ export const labState = z.strictObject({
   breaks: z.array(breakView),
   /** The current or most recent scenario. */
   scenario: scenarioView.nullable(),
+  /** Whether `scenario.record` is on; absent until it has been. */
+  recordsActions: z.boolean().optional(),
   /** The current or most recent load. */
   workload: workloadView.nullable(),
   nodes: z.array(nodeView),

@@ -40,8 +40,17 @@ export type OpenedRecording = z.output<typeof openedRecording>
 const secondSample = z.strictObject({ atMs: ms, rpcs: count, requests: count, bytes: count, dropped: count })
 export type SecondSample = z.output<typeof secondSample>
 
+/** Replicas that puts and deletes wrote in the half second that begins at `atMs`. */
+const writeSample = z.strictObject({ atMs: ms, written: count })
+export type WriteSample = z.output<typeof writeSample>
+
 /** A run second by second, oldest first and without idle seconds, and its latest events other than traffic. */
-export const timeline = z.strictObject({ seconds: z.array(secondSample), lags: z.array(lagView), events })
+export const timeline = z.strictObject({
+  seconds: z.array(secondSample),
+  lags: z.array(lagView),
+  writes: z.array(writeSample),
+  events
+})
 export type Timeline = z.output<typeof timeline>
 
 /** A past state. If `detail` is `coarse`, it is the nearest retained state to the requested one. */

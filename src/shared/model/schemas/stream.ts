@@ -47,6 +47,7 @@ export const batch = z.strictObject({
   stabilizeAt: stabilizeTimes.optional(),
   breaks: z.array(breakView).optional(),
   scenario: scenarioView.optional(),
+  recordsActions: z.boolean().optional(),
   workload: workloadView.optional(),
   settings: labSettings.optional(),
   keys: count.optional(),
