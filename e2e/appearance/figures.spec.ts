@@ -47,4 +47,10 @@ test('every figure has a chart, a table and CSV', { tag: '@ci' }, async ({ win, 
   expect(rows.reduce((sum, row) => sum + Number(row[2]), 0)).toBeCloseTo(60, 0)
   const hops = await csvOf(win, 'Forward hops')
   expect(hops.slice(1).reduce((sum, row) => sum + Number(row[1]), 0)).toBe(5)
+
+  await win.button('Copy all as CSV').click()
+  await expect(win.messages).toContainText('Statistics copied as CSV')
+  const [head, ...lines] = (await win.page.evaluate(() => navigator.clipboard.readText())).split('\n')
+  expect(head).toBe('statistic,name,value,unit')
+  for (const line of lines) expect(line).toMatch(/,\d+(\.\d+)?,[a-z/]+$/)
 })

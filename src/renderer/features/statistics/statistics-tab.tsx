@@ -1,9 +1,10 @@
 import { ClipboardCopy } from 'lucide-react'
 import { useState, type CSSProperties } from 'react'
-import { copyText, toCsv } from '../../ui/clipboard'
+import { copyText } from '../../ui/clipboard'
 import { Segmented } from '../../ui/segmented'
 import { toast } from '../../actions/window'
 import type { Bar } from '../../state/model/statistics'
+import { csvOfAll, csvOfCard } from './card-csv'
 import { useCards, type Figures } from './use-cards'
 
 type Form = 'chart' | 'table'
@@ -23,7 +24,11 @@ export function StatisticsTab() {
         <span className="end">
           <Segmented label="Show as" choices={FORMS} value={form} onChange={setForm} />
         </span>
-        <button type="button" className="button bare small presenter-only" onClick={() => void copy(cards)}>
+        <button
+          type="button"
+          className="button bare small presenter-only"
+          onClick={() => void copy('Statistics', csvOfAll(cards))}
+        >
           <ClipboardCopy size={14} strokeWidth={1.75} />
           Copy all as CSV
         </button>
@@ -37,17 +42,8 @@ export function StatisticsTab() {
   )
 }
 
-/** Copies one card as CSV, or several with their titles in the first column. */
-async function copy(cards: readonly Figures[]): Promise<void> {
-  const one = cards.length === 1 ? cards[0] : undefined
-  const csv =
-    one === undefined
-      ? toCsv(
-          ['statistic', 'name', 'value'],
-          cards.flatMap((card) => card.rows.map(([name = '', value = '']) => [card.title, name, value]))
-        )
-      : toCsv(one.heads, one.rows)
-  if (await copyText(csv)) toast('ok', `${one === undefined ? 'Statistics' : one.title} copied as CSV`)
+async function copy(title: string, csv: string): Promise<void> {
+  if (await copyText(csv)) toast('ok', `${title} copied as CSV`)
 }
 
 /** One card, with a button to copy it as CSV. */
@@ -63,7 +59,7 @@ export function Card({ card, form }: { card: Figures; form: Form }) {
           aria-label={`Copy ${title} as CSV`}
           title="Copy as CSV"
           disabled={rows.length === 0}
-          onClick={() => void copy([card])}
+          onClick={() => void copy(title, csvOfCard(card))}
         >
           <ClipboardCopy size={12} strokeWidth={1.75} />
         </button>
