@@ -68,7 +68,9 @@ test(
     await win.chooseFromMenu('More', 'Recordings…')
     const sheet = win.page.getByRole('dialog', { name: 'Recordings' })
     await sheet.getByRole('button', { name: 'Compare', exact: true }).click()
-    await expect(sheet.getByRole('status').last()).toContainText('Compared from the start of each')
+    await expect(sheet.getByRole('status').last()).toContainText(
+      /Compared from the start of each.*(never differ|values at its time under From)/
+    )
     await expectClean(win, 'recordings')
     await win.escape()
     await win.page.keyboard.press('l')

@@ -1,6 +1,7 @@
 /** Builds snapshot documents (docs/reference/snapshot.md) from a ring, and validates them when they are read. */
+import { servingNode } from '../../shared/model/claims'
 import { withoutSlowMotion } from '../../shared/model/slow-motion'
-import { type Id, type IdSpace, idSpace, isId } from '../../shared/ring/ids'
+import { type Id, type IdSpace, idSpace, isId, ownerOf } from '../../shared/ring/ids'
 import type { LabState } from '../../shared/model/types'
 import type { Recorded } from '../../shared/model/events'
 import {
@@ -60,9 +61,17 @@ export function buildSnapshot(
     latency: latencyOf(state.faults),
     health: { level, sentence, broken, lostKeys, details: healthDetailsOf(state.health) },
     nodes: state.nodes.map(snapshotNode),
-    keys: keys.map(withKnownHolders),
+    keys: withOwners(keys.map(withKnownHolders), state),
     events
   }
+}
+
+/** Gives each key the node that serves it in `state`. */
+export function withOwners(keys: readonly SnapshotRecord[], state: LabState): SnapshotRecord[] {
+  // All keys between two bounds have the same owner.
+  const bounds = [...new Set(state.nodes.flatMap(({ id, servedFrom }) => [id, servedFrom ?? id]))].sort()
+  const owners = new Map<Id | undefined, Id | undefined>(bounds.map((bound) => [bound, servingNode(state, bound)]))
+  return keys.map((key) => ({ ...key, owner: owners.get(ownerOf(bounds, key.id)) ?? null }))
 }
 
 function snapshotNode(node: LabState['nodes'][number]): SnapshotNode {

@@ -65,7 +65,9 @@ const recordSchema = z
     version: z.string().regex(/^\d{1,16}\.\d{1,16}\.[0-9a-f]{1,40}$/, 'not a version'),
     expiresAt: z.int().min(1).max(MAX_DATE_MS).nullable(),
     deleted: z.boolean(),
-    holders: z.array(hexId).max(MAX_NODES)
+    holders: z.array(hexId).max(MAX_NODES),
+    /** The live node that serves the key, or null. Absent in older files, for which the reader derives it. */
+    owner: hexId.nullable().optional()
   })
   .check(({ value: { key, encoding, value }, issues }) => {
     const errors = { key: keyError(key), value: valueError({ encoding, data: value }) }

@@ -1,6 +1,6 @@
 /** The figures of an experiment, for *What if* and `measure`. docs/learn/time-travel.md defines them. Pure. */
 import { type Id, ownerOf } from '../ring/ids'
-import { serves, withoutReplacedClaims } from './claims'
+import { servingNode } from './claims'
 import { hasUnknownCounts } from './key-counts'
 import { foldBatch } from './lab-state'
 import type { Batch } from './schemas/stream'
@@ -101,10 +101,4 @@ function movedKeys(survivingKeys: Record<Id, number>, start: LabState, end: LabS
     return owner !== undefined && owner !== servingNode(start, id)
   }
   return Object.entries(survivingKeys).reduce((sum, [id, keys]) => sum + (hasMoved(id) ? keys : 0), 0)
-}
-
-/** The node that serves an id. Without replication each side of a partition does, and the nearest one has the keys. */
-function servingNode({ nodes, keys }: LabState, id: Id): Id | undefined {
-  const serving = withoutReplacedClaims(nodes, keys).flatMap((node) => (serves(node, id) ? node.id : []))
-  return ownerOf(serving, id)
 }

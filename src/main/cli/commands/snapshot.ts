@@ -5,14 +5,14 @@ import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'
 import { lacksOnlyLostKeys } from '../../lab/history/export-warning'
 import { read } from '../../lab/import/read'
-import { compareFiles } from '../../lab/import/compare-files'
 import { type CommandGroup, defineCommand, flag, OptionError } from '../../startup/options'
 import { readTextFile, whyUnread } from '../../util/regular-file'
 import { writeNamed } from '../../util/write-whole'
 import { EXIT } from '../../startup/exit-codes'
 import { keepAsOld, backupNotice } from '../output-file'
 import { type TargetFlags, JSON_OPTION, onTarget, TARGET_OPTIONS } from '../target/open'
-import { coloured, oneLine, ProgressLine, printLine, printLines, printJson, remark, table } from '../terminal'
+import { coloured, oneLine, ProgressLine, printLine, printJson, remark } from '../terminal'
+import { compareTwo } from './snapshot-compare'
 
 export const snapshotCommand: CommandGroup = {
   commands: {
@@ -29,9 +29,9 @@ export const snapshotCommand: CommandGroup = {
       run: checkSnapshot
     }),
     compare: defineCommand({
-      description: 'list how and when two recordings differ; exit code 1 if they do',
+      description: 'list how two rings differ, and then their recordings; exit code 1 if they do',
       arguments: {
-        '<ONE>': 'a snapshot with a recording, or the folder of a saved run',
+        '<ONE>': 'a snapshot, or the folder of a saved run',
         '<OTHER>': 'the one to compare it with'
       },
       options: JSON_OPTION,
@@ -85,28 +85,3 @@ async function checkSnapshot(flags: { json?: boolean }, file: string): Promise<n
     return EXIT.failed
   }
 }
-
-async function compareTwo(flags: { json?: boolean }, one: string, other: string): Promise<number> {
-  const { comparison, errors: flaws } = await compareFiles(one, other).catch((cause: Error) => {
-    throw new OptionError(cause.message)
-  })
-  const { firstMs, differences, comparedMs, more } = comparison
-  for (const issue of flaws) process.stderr.write(`${oneLine(issue)}\n`)
-  if (flags.json === true) printJson({ ...comparison, flaws })
-  else if (firstMs === null) printLine(`no difference within ${inSeconds(comparedMs)}`)
-  else {
-    const summary = `${more ? 'more than ' : ''}${plural(differences.length, 'difference')} within ${inSeconds(comparedMs)}`
-    const rows = differences.map(({ node, field, a, b, sinceMs, untilMs }) => [
-      ...[inSeconds(sinceMs), untilMs === null ? 'the end' : inSeconds(untilMs), node?.slice(0, 8) ?? 'ring', field],
-      ...[a, b].map((value) =>
-        value === null ? '–' : value.length > VALUE_CHARS ? `${value.slice(0, VALUE_CHARS)}…` : value
-      )
-    ])
-    printLines([summary, ...table(['from', 'until', 'of', 'what', 'one', 'other'], rows)])
-  }
-  return firstMs === null ? EXIT.done : EXIT.failed
-}
-
-/** Lists of ids are long; this is enough to see where they diverge. */
-const VALUE_CHARS = 40
-const inSeconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`

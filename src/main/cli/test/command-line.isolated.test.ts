@@ -222,7 +222,7 @@ describe('a lab', () => {
     if (process.platform !== 'win32') expect(statSync(file).mode & 0o777).toBe(0o600)
     expect((await ran('snapshot', 'check', file)).out).toContain('3 nodes, 9 keys')
     const plain = await ran('snapshot', 'compare', file, file)
-    expect(plain).toMatchObject({ code: 2, err: expect.stringContaining(`${file}: it has no record`) })
+    expect(plain).toMatchObject({ code: 0, out: 'no difference in the nodes or the keys\n' })
     // What a flipped bit, or an editor, leaves behind.
     writeFileSync(file, readFileSync(file, 'utf8').replace('"value": "', '"value": "x'))
     expect(await ran('snapshot', 'check', file)).toMatchObject({
@@ -243,7 +243,7 @@ describe('a lab', () => {
     await ran('snapshot', 'export', '--record', one, ...atLab)
     expect(await ran('snapshot', 'compare', one, one)).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/^no difference within \d/)
+      out: expect.stringMatching(/^no difference in the first \d/m)
     })
     // Drop the first block, so that this recording starts later than the other.
     await ran('put', 'more', 'v', ...atLab)
@@ -257,7 +257,7 @@ describe('a lab', () => {
     expect(firstMs).toBe(0)
     expect(differences.length).toBeGreaterThan(0)
     expect((await ran('snapshot', 'compare', one, other)).out).toMatch(
-      /differences within .*\nfrom +until +of +what +one +other\n/
+      /differences in the first .*\nA row shows the values at its time under "from".*\nfrom +until +of +what +one +other\n/
     )
   })
 

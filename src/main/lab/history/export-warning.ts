@@ -48,6 +48,9 @@ export function exportWarning(facts: ExportFacts, sizes: ExportSizes): string | 
 export const lacksOnlyLostKeys = (warning: string): boolean =>
   /^snapshot lacks [\d,]+ keys? that no running node holds(;|$)/.test(warning)
 
+/** Whether a warning says that the ring had keys, or may have had some, that the snapshot does not list. */
+export const hasUnknownKeys = (warning: string): boolean => /lacks all |may lack keys/.test(warning)
+
 function ringProblems(facts: ExportFacts): Problem[] {
   const { state, keysError } = facts
   const texts = [

@@ -12,7 +12,7 @@ import { changeOf } from '../../recorder/checksum'
 import { Recording } from '../../recorder/recording'
 import { type ReadRecording, readLines, splitRecord } from '../../recorder/recording-lines'
 import { type SpanRequest, writeSpan, type WrittenPart } from '../../recorder/exports/formats'
-import { readSnapshot } from '../../recorder/snapshot'
+import { readSnapshot, withOwners } from '../../recorder/snapshot'
 import { readSavedRun } from '../history/run-folder'
 import { type RingPlan, planOf } from '../ring/ring-plan'
 import { snapshotState } from '../state/snapshot-state'
@@ -74,12 +74,20 @@ function readWhole(text: string): SnapshotRead {
   const snapshot = readSnapshot(value, hashId)
   const read = record === null ? null : readLines(record, snapshot.lab)
   const warning = changeOf(value)
+  const state = snapshotState(withHealthDetails(snapshot, read))
   return {
-    snapshot,
-    state: snapshotState(withHealthDetails(snapshot, read)),
+    snapshot: withDerivedOwners(snapshot, state),
+    state,
     record: read,
     ...(warning === undefined ? {} : { warning })
   }
+}
+
+/** An older document names no owners. Its checksum would not cover them, so the result has none. */
+function withDerivedOwners(snapshot: Snapshot, state: LabState): Snapshot {
+  if (snapshot.keys.every(({ owner }) => owner !== undefined)) return snapshot
+  const { sum: _, ...rest } = snapshot
+  return { ...rest, keys: withOwners(snapshot.keys, state) }
 }
 
 /** An older document has no details of its health, but a recording that follows it has. */

@@ -72,7 +72,7 @@ function Found({ comparison, one, other }: { comparison: Comparison; one: string
       <p className="dialog-note" role="status">
         {firstMs === null
           ? `${reach}: the rings never differ.`
-          : `${reach}: ${more ? 'more than ' : ''}${plural(differences.length, 'difference')}, starting at ${seconds(firstMs)}.`}
+          : `${reach}: ${more ? 'more than ' : ''}${plural(differences.length, 'difference')}, starting at ${seconds(firstMs)}. A row shows the values at its time under From; they may have changed later.`}
       </p>
       {firstMs === null ? null : (
         <div className="record-differences scroll" tabIndex={0} role="region" aria-label="What differs">
