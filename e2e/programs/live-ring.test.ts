@@ -76,7 +76,7 @@ test('a pause does not count towards the duration of a request', async () => {
   await expect.poll(() => lab.model.atMs() - pausedAtMs).toBeGreaterThan(300)
   const resumedAtMs = lab.model.atMs()
   await ok(lab, 'clock.slow', { paused: false })
-  const tookMs = Math.max(...(await gets).map(({ lookup }) => lookup.tookMs))
+  const tookMs = Math.max(...(await gets).map((get) => get.tookMs))
   expect(tookMs).toBeGreaterThan(50)
   expect(tookMs).toBeLessThan(lab.model.atMs() - resumedAtMs)
 })

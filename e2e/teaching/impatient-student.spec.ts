@@ -81,7 +81,8 @@ test('a step’s button stays in place when its figure gets the keys', async ({ 
   // Withholds the figure's query, as a slow lab would.
   const release = await win.page.evaluateHandle(() => {
     const { send } = WebSocket.prototype
-    const { promise, resolve } = Promise.withResolvers<void>()
+    let resolve = () => {}
+    const promise = new Promise<void>((done) => (resolve = done))
     WebSocket.prototype.send = function (frame: string) {
       if (frame.includes('"sort":"id"')) void promise.then(() => send.call(this, frame))
       else send.call(this, frame)
