@@ -33,6 +33,7 @@ const OUTPUTS = [
   'out/main/reader.cjs',
   'out/main/unpacker.cjs',
   'out/main/rings.cjs',
+  'out/main/measure.cjs',
   'out/preload/index.cjs',
   'out/renderer/index.html',
   EDITOR_OUTPUT

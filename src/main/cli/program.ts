@@ -101,7 +101,7 @@ export const COMMANDS: Commands = {
     load: async () => (await import('./commands/grade')).gradeCommand
   },
   measure: {
-    description: 'measure hops, joins and healing of your own Chord node, and plot them',
+    description: 'measure a scenario or your own Chord node, and write a table and plots',
     load: async () => (await import('./commands/measure')).measureCommand
   },
   paper: {

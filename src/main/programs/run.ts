@@ -108,7 +108,7 @@ export class ProgramRun implements RunObserver {
       this.#position = { step, requests: this.#evidence.requests.length }
       // A node whose contact crashes at once would know no other node.
       const doomed = listOf(scenario.steps[step]?.crash).flatMap((name) => this.#nodesNamed(name))
-      this.#driver.mayBeContact = (id) => !doomed.includes(id)
+      this.#driver.mayBeContact = (id) => !doomed.includes(id) && !this.#engine.crashing.includes(id)
     })
   }
 

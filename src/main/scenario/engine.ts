@@ -14,6 +14,7 @@ import { SeededRandom } from '../faults/seeded-random'
 import { checkFound, unmetExpectations } from './expect'
 import type { Film } from './film'
 import { listOf, lowered, capacityError, resolve, resolveAll, type NamedRing } from './names'
+import { RandomNodes } from './random-nodes'
 import { DEFAULT_BITS, DEFAULT_WITHIN_MS, type NodeAct, type ScenarioDriver, type Written } from './driver'
 
 const ACTS: readonly NodeAct[] = ['crash', 'hang', 'resume', 'leave', 'restart']
@@ -31,6 +32,18 @@ export interface Guide {
   announce(caption: string): void
 }
 
+/** Takes the figures of a run. */
+export interface Meter {
+  /** Puts the initial keys, faster than one by one. */
+  fill(entries: readonly (readonly [key: string, value: string])[]): Promise<void>
+  /** Resolves when the ring is at rest, so that the steps may begin. */
+  ready(): Promise<void>
+  /** Called when the first step is due. */
+  begin(): Promise<void>
+  /** Called after the last step or a failed one, before the faults are cleared. */
+  end(): Promise<void>
+}
+
 interface RunResult {
   readonly outcome: 'passed' | 'failed' | 'cancelled'
   /** One message per failure, with the step number (from 1). */
@@ -41,6 +54,8 @@ interface RunResult {
 export class Engine {
   readonly ring: NamedRing
   readonly written: Written = { values: new Map(), tookMs: [] }
+  /** The nodes that the current step has chosen at random, to crash them. */
+  crashing: readonly Id[] = []
   readonly #scenario: Scenario
   /** The driver that the steps use; it throws once the run is cancelled. */
   readonly #driver: ScenarioDriver
@@ -49,8 +64,10 @@ export class Engine {
   readonly #started: Id[]
   readonly #added: Id[] = []
   readonly #random: SeededRandom
+  readonly #randomNodes: RandomNodes
   readonly #film: Film | null
   #guide: Guide | null = null
+  #meter: Meter | null = null
   #caption = ''
   #step = 0
   #startMs = 0
@@ -70,6 +87,7 @@ export class Engine {
     this.#onProgress = onProgress
     this.#film = film
     this.#random = randomOf(scenario)
+    this.#randomNodes = new RandomNodes(scenario.seed)
     this.#started = startIds(scenario, this.#random)
     const live = (): Id[] => driver.nodes().flatMap(({ id, state }) => (LIVE.has(state) ? [id] : []))
     this.ring = {
@@ -89,12 +107,14 @@ export class Engine {
   }
 
   /** Plays to the end or to the first failure, and always clears the faults afterwards. */
-  async run(guide: Guide | null = null): Promise<RunResult> {
+  async run(guide: Guide | null = null, meter: Meter | null = null): Promise<RunResult> {
     this.#guide = guide
+    this.#meter = meter
     const driver = this.#unguarded
     this.#startMs = driver.nowMs()
     const cancelled = new Promise<string[]>((resolve) => (this.#endNow = () => resolve([])))
     const failures = await Promise.race([this.#playAll(), cancelled])
+    if (meter !== null) await meter.end()
     await driver.clearFaults().catch((cause: unknown) => failures.push(`clear faults: ${messageOf(cause)}`))
     await driver.endLoad().catch((cause: unknown) => failures.push(`end the load: ${messageOf(cause)}`))
     const broken = (this.#scenario.throughout ?? []).filter((name) => driver.broken().has(name))
@@ -108,6 +128,7 @@ export class Engine {
     try {
       await driver.start(this.#scenario, placed(this.#scenario, this.#started, this.#random))
       await this.#begin()
+      if (this.#meter !== null) await this.#meter.ready()
       this.#startMs = driver.nowMs()
       for (const [i, step] of this.#scenario.steps.entries()) {
         this.#step = i + 1
@@ -145,14 +166,21 @@ export class Engine {
   }
 
   async #begin(): Promise<void> {
-    const { keys } = this.#scenario
+    const { keys, steps } = this.#scenario
     if (keys === undefined) return
-    if (typeof keys === 'number') await this.#generate(keys)
-    else for (const [key, value] of Object.entries(keys)) await this.#put(key, value)
+    if (typeof keys !== 'number') for (const [key, value] of Object.entries(keys)) await this.#put(key, value)
+    // `p99Ms` needs the time of each put.
+    else if (this.#meter === null || steps.some(({ expect }) => expect?.p99Ms !== undefined)) await this.#generate(keys)
+    else {
+      const entries = Array.from({ length: keys }, (_, i) => generated(i + 1))
+      await this.#meter.fill(entries)
+      for (const [key, value] of entries) this.written.values.set(key, value)
+    }
   }
 
   async #play(step: ScenarioStep): Promise<readonly string[]> {
     const waited = await this.#wait(step)
+    if (this.#meter !== null && this.#step === 1) await this.#meter.begin()
     if (waited !== null) return [waited]
     if (step.caption !== undefined) this.#announce(step.caption)
     await this.#nodes(step)
@@ -198,6 +226,8 @@ export class Engine {
   async #nodes(step: ScenarioStep): Promise<void> {
     const { ring } = this
     const driver = this.#driver
+    // Chosen first, so that a program's new node is not given one of them as its contact.
+    this.crashing = this.#randomNodes.choose(step, 'crash', driver.nodes())
     if (typeof step.add === 'number' && step.places !== undefined)
       this.#added.push(...(await driver.addMachines(step.add, step.places)))
     else if (step.add !== undefined) {
@@ -209,8 +239,9 @@ export class Engine {
       const names = listOf(step[act]).map(lowered)
       const machines = names.filter((name) => machineNumber(name) !== null)
       const ids = new Set(names.filter((name) => !machines.includes(name)).map((name) => resolve(name, ring)))
+      const chosen = act === 'crash' ? this.crashing : this.#randomNodes.choose(step, act, driver.nodes())
       await Promise.all([
-        ...[...ids].map((id) => driver.act(act, id)),
+        ...[...ids, ...chosen].map((id) => driver.act(act, id)),
         ...machines.map((machine) => driver.actOnMachine(act, machine))
       ])
     }
@@ -274,7 +305,7 @@ export class Engine {
 
   async #generate(count: number, bytes = 0): Promise<void> {
     const first = this.written.values.size + 1
-    for (let i = first; i < first + count; i++) await this.#put(`key:${i}`, `value ${i}`.padEnd(bytes, '.'))
+    for (let i = first; i < first + count; i++) await this.#put(...generated(i, bytes))
   }
 
   #put(key: string, value: string, ttlSeconds = 0, from: Id | null = null): Promise<void> {
@@ -311,6 +342,8 @@ export class Engine {
     return ids
   }
 }
+
+const generated = (i: number, bytes = 0): [key: string, value: string] => [`key:${i}`, `value ${i}`.padEnd(bytes, '.')]
 
 const LIVE: ReadonlySet<string> = new Set(['joining', 'running', 'leaving'])
 

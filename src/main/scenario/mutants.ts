@@ -9,7 +9,8 @@ import { MUTANTS } from '../model-check/mutants/ring'
 import { brokenSafety, cycles, PREDICATE_NAMES, type SafetyPredicate } from '../invariants/predicates'
 import { startIds } from './engine'
 import { listOf, resolve, type NamedRing } from './names'
-import { DEFAULT_BITS } from './driver'
+import { RandomNodes } from './random-nodes'
+import { DEFAULT_BITS, type DriverNode } from './driver'
 
 /** The step fields that a schedule for mutants may use: those that are ignored here, then the ring actions. */
 const KNOWN: ReadonlySet<string> = new Set([
@@ -61,16 +62,19 @@ function play(scenario: Scenario, rules: Rules, predicate: SafetyPredicate): str
   const live = (): Id[] => [...ring.view.keys()].sort()
   const names: NamedRing = { started, added, live, all: () => [...started, ...added], hash: () => '' }
   const isBroken = (): boolean => brokenSafety(ring.view, r).some((one) => one.predicate === predicate)
+  const random = new RandomNodes(scenario.seed)
+  const nodes = (): DriverNode[] => names.all().map((id) => ({ id, state: ring.view.has(id) ? 'running' : 'crashed' }))
   let brokenAt = 0
   for (const [i, step] of steps.entries()) {
     const ids = (of: ScenarioStep['crash']): Id[] => listOf(of).map((name) => resolve(name, names))
     try {
+      const crashing = random.choose(step, 'crash', nodes())
       for (const id of Array.isArray(step.add) ? step.add.map((text) => parseId(space, text)) : []) {
         added.push(id)
         ring.join(id)
       }
-      for (const id of ids(step.crash)) ring.crash(id)
-      for (const id of ids(step.restart)) ring.join(id)
+      for (const id of [...ids(step.crash), ...crashing]) ring.crash(id)
+      for (const id of [...ids(step.restart), ...random.choose(step, 'restart', nodes())]) ring.join(id)
       for (const id of ids(step.stabilize)) ring.stabilize(id)
     } catch (cause) {
       throw new Error(`step ${i + 1}: ${messageOf(cause)}`, { cause })

@@ -3,6 +3,7 @@
  * current owner of key K; `n3+2` is the second live node after n3. Anything else is an id or an id prefix. Actions on
  * nodes also accept a machine, such as `m1`, for all its virtual nodes.
  */
+import type { ScenarioStep } from '../../shared/formats/scenario'
 import type { Id } from '../../shared/ring/ids'
 import { machineNumber } from '../../shared/ring/machines'
 import { plural } from '../../shared/util/words'
@@ -98,8 +99,8 @@ function clockwise(ids: readonly Id[], start: Id): Id[] {
   return first === -1 ? sorted : [...sorted.slice(first), ...sorted.slice(0, first)]
 }
 
-/** One name or several as a list. */
-export function listOf(names: string | readonly string[] | undefined): readonly string[] {
-  if (names === undefined) return []
-  return typeof names === 'string' ? [names] : names
+/** One name or several as a list. A random choice names no node. */
+export function listOf(names: ScenarioStep['crash']): readonly string[] {
+  if (typeof names === 'string') return [names]
+  return Array.isArray(names) ? names : []
 }

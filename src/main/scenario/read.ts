@@ -11,10 +11,12 @@ import {
   type ScenarioStep
 } from '../../shared/formats/scenario'
 import { partsOf } from '../../shared/model/services/registry'
+import { plural } from '../../shared/util/words'
 import { type ValidationIssue, ValidationError, readBySchema, readCommented } from '../util/commented-json'
 import { MUTANTS } from '../model-check/mutants/ring'
 import { unknownToMutants } from './mutants'
 import { listOf, nameError, namesError, capacityError } from './names'
+import { randomCount } from './random-nodes'
 import { DEFAULT_BITS } from './driver'
 
 type Path = readonly PropertyKey[]
@@ -171,8 +173,11 @@ function checkNames(step: ScenarioStep, at: Path, known: Parameters<typeof names
     }
   const checkNodes = checkWith(nameError)
   const checkNodesOrMachines = checkWith(namesError)
-  for (const act of ['crash', 'hang', 'resume', 'leave', 'restart'] as const)
+  for (const act of ['crash', 'hang', 'resume', 'leave', 'restart'] as const) {
     checkNodesOrMachines(listOf(step[act]), act)
+    const [count, nodes] = [randomCount(step[act]), known.started + known.added]
+    if (count > nodes) report([...at, act, 'random'], `more than the ring's ${plural(nodes, 'node')}: ${count}`)
+  }
   checkNodes(listOf(step.stabilize), 'stabilize')
   checkNodes(step.load?.from ?? [], 'load', 'from')
   if (step.from !== undefined) checkNodes([step.from], 'from')

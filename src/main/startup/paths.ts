@@ -13,6 +13,7 @@ export const BUNDLE = {
   readerEntry: join(__dirname, 'reader.cjs'),
   unpackerEntry: join(__dirname, 'unpacker.cjs'),
   ringsEntry: join(__dirname, 'rings.cjs'),
+  measureEntry: join(__dirname, 'measure.cjs'),
   preload: join(app, 'out', 'preload', 'index.cjs'),
   rendererDir: join(app, 'out', 'renderer'),
   protoDir: join(app, 'proto'),

@@ -35,6 +35,10 @@ export const MAX_SCENARIO_CHARS = 1024 * 1024
 
 const ms = z.number().min(0).max(MAX_FAULT_MS)
 const names = z.union([nodeName, z.array(nodeName).min(1).max(MAX_NODES)])
+/** The nodes of an action: named, or so many chosen by the seed. */
+const targets = z.union([...names.options, z.strictObject({ random: z.int().min(0).max(MAX_NODES) })], {
+  error: 'a node, a list of nodes or {"random": count} expected'
+})
 const keys = z.record(z.string().min(1), z.string())
 
 const predicate = z.enum(['I1', 'I2', 'D1', 'D2', 'D3', 'D4', 'D5', 'D6', 'D7'])
@@ -109,11 +113,11 @@ const stepSchema = z.strictObject({
   /** Adds a number of nodes, or one at each of these ids. They are named a0, a1, … */
   add: z.union([z.int().min(1).max(MAX_NODES), z.array(z.string().regex(/^[0-9a-f]{1,40}$/)).min(1)]).optional(),
   places: virtualNodes.optional(),
-  crash: names.optional(),
-  hang: names.optional(),
-  resume: names.optional(),
-  leave: names.optional(),
-  restart: names.optional(),
+  crash: targets.optional(),
+  hang: targets.optional(),
+  resume: targets.optional(),
+  leave: targets.optional(),
+  restart: targets.optional(),
   /** Sends a command to a service on these nodes. */
   order: orderStep.optional(),
   /** Runs one extra stabilization round on each of these nodes in turn. Mutants run no other rounds. */

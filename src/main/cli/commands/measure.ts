@@ -1,22 +1,26 @@
-/** `measure`: writes a table and plots of a student's program, for a report. */
+/** `measure`: writes a table and plots of a scenario or of a student's program, for a report. */
 import { join } from 'node:path'
 import { csvLine } from '../../../shared/formats/csv'
 import { MeasuredRing, type Measurement } from '../../programs/measure'
 import { STEP_LIMIT_MS } from '../../programs/node-process'
 import { EXIT } from '../../startup/exit-codes'
-import { checkedProgram } from '../../startup/lab-options'
-import { defineCommand, valued, type Values, wholeNumber } from '../../startup/options'
+import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
+import { defineCommand, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 import { type Point, type Series, svgOf } from '../../verify/paper/plot'
+import { measureScenario } from '../measure/experiment'
 import { writeOutput } from '../output-file'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, ProgressLine } from '../terminal'
-import { LEVEL_OPTIONS, seedOf } from './levels'
+import { seedOf } from './levels'
 
 const OPTIONS = {
-  program: LEVEL_OPTIONS.program,
+  vary: valued('PATH=V,V', 'the values to try for a field of the scenario, such as nodes=8,16', { multiple: true }),
+  seeds: valued('N', 'run each combination with N seeds (default: 1)'),
+  jobs: valued('N', 'runs to play at once (default: the number of cores)'),
+  program: PROGRAM_OPTION,
   out: valued('FOLDER', 'the folder for measurements.csv and the plots', { default: 'measurements' }),
-  nodes: valued('N', 'measure rings of 4, 8, 16, 32 and 64 nodes up to this size (default: 64)'),
-  seed: valued('S', 'the seed of the ids and the timing (default: 1)')
+  nodes: valued('N', 'with --program: measure rings of 4, 8, 16, 32 and 64 nodes up to this size (default: 64)'),
+  seed: valued('S', "the first seed of the ids and the timing (default: the scenario's, or 1)")
 }
 const SIZES = [4, 8, 16, 32, 64]
 const PLOTS = [
@@ -26,15 +30,30 @@ const PLOTS = [
 ] as const
 
 export const measureCommand = defineCommand({
+  arguments: { '[SCENARIO]': 'a scenario file to run in the simulator; without it, give --program' },
   options: OPTIONS,
-  notes: 'Exit codes: 0 everything was measured; 1 the program failed, and values are blank; 2 bad input.',
+  notes: `docs/learn/measure.md has an example.
+Exit codes: 0 everything was measured; 1 a run failed its expectations, or the
+program failed and values are blank; 2 bad input.`,
   run
 })
 
 const halfLog = (nodes: number): number => Math.log2(nodes) / 2
 
-async function run(values: Values<typeof OPTIONS>): Promise<number> {
-  const program = { command: checkedProgram(values.program), folder: process.cwd(), stepMs: STEP_LIMIT_MS }
+async function run(values: Values<typeof OPTIONS>, file?: string): Promise<number> {
+  if (file === undefined) {
+    if (values.program === undefined) throw new OptionError('missing a scenario file or --program')
+    const extra = (['vary', 'seeds', 'jobs'] as const).find((name) => values[name] !== undefined)
+    if (extra !== undefined) throw new OptionError(`option needs a scenario file, and no --program: --${extra}`)
+    return measureProgram(values.program, values)
+  }
+  if (values.program !== undefined) throw new OptionError(`--program takes no scenario file: ${file}`)
+  if (values.nodes !== undefined) throw new OptionError(`--nodes needs --program; use --vary nodes=${values.nodes}`)
+  return measureScenario(file, { ...values, seed: seedOf(values.seed) })
+}
+
+async function measureProgram(command: string, values: Values<typeof OPTIONS>): Promise<number> {
+  const program = { command: checkedProgram(command), folder: process.cwd(), stepMs: STEP_LIMIT_MS }
   const largest = wholeNumber('nodes', values.nodes, { least: 8, most: 64, fallback: 64 })
   const seed = seedOf(values.seed) ?? 1
   const sizes = SIZES.filter((size) => size <= largest)

@@ -1,7 +1,7 @@
 /** Runs a scenario to its end, on real nodes or on virtual time. */
 import { idSpace } from '../../../shared/ring/ids'
 import type { Scenario } from '../../../shared/formats/scenario'
-import { Engine } from '../../scenario/engine'
+import { Engine, type Meter } from '../../scenario/engine'
 import { Film } from '../../scenario/film'
 import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { playAgainstMutants } from '../../scenario/mutants'
@@ -16,20 +16,21 @@ import { REAL_TIME } from '../../util/timers'
 /** On virtual time nobody can end a command that waits forever, such as a join while the clock is paused. */
 const COMMAND_LIMIT_MS = 120_000
 
-/** Runs on a lab, replacing its ring, until done or `stop`. The report of a failed run includes a film. */
+/** Runs on a lab, replacing its ring, until done or `stop`. The report of a failed run includes a film, unless it is measured. */
 export async function playOnLab(
   lab: LabClient,
   scenario: Scenario,
   file: string,
   stop?: AbortSignal,
-  timers = REAL_TIME
+  timers = REAL_TIME,
+  meter: Meter | null = null
 ): Promise<RunReport> {
   const driver = new LabDriver(lab, timers)
   const film = new Film()
   try {
-    const engine = new Engine(scenario, driver, undefined, film)
+    const engine = new Engine(scenario, driver, undefined, meter === null ? film : null)
     stop?.addEventListener('abort', () => engine.cancel(), { once: true })
-    const { outcome, failures, tookMs } = await engine.run()
+    const { outcome, failures, tookMs } = await engine.run(null, meter)
     const { name, seed } = scenario
     const run = { file, name, where: 'real nodes', seed, outcome, failures, tookMs } as const
     if (outcome !== 'failed') return run
@@ -43,11 +44,12 @@ export async function playOnLab(
 export async function playSimulated(
   scenario: Scenario,
   file: string,
-  lab = new VirtualLab({ seed: scenario.seed })
+  lab = new VirtualLab({ seed: scenario.seed }),
+  meter: Meter | null = null
 ): Promise<RunReport> {
   const { name, seed } = scenario
   const played = await lab.time
-    .run(playOnLab(boundedClient(lab), scenario, file, undefined, lab.time))
+    .run(playOnLab(boundedClient(lab), scenario, file, undefined, lab.time, meter))
     // An exception in a timer of the lab, which would end the thread of real nodes.
     .catch((cause: unknown) => ({ outcome: 'failed' as const, failures: [messageOf(cause)], tookMs: lab.model.atMs() }))
   await lab.close()

@@ -182,8 +182,10 @@ export function renamedStep(step: ScenarioStep, rename: (name: string) => string
     typeof names === 'string' ? rename(names) : names.map(rename)
   const optional = (name: string | undefined): string | undefined => (name === undefined ? name : rename(name))
   const next = { ...step, from: optional(from), faults: faults?.map((fault) => renamedFault(fault, rename)) }
-  for (const act of ['crash', 'hang', 'resume', 'leave', 'restart'] as const)
-    if (step[act] !== undefined) next[act] = each(step[act])
+  for (const act of ['crash', 'hang', 'resume', 'leave', 'restart'] as const) {
+    const nodes = step[act]
+    if (typeof nodes === 'string' || Array.isArray(nodes)) next[act] = each(nodes)
+  }
   if (order !== undefined) {
     const { service, order: what } = partsOf(order.order)
     next.order = { nodes: each(order.nodes), order: { [service]: placed(what, rename) } as Order }
