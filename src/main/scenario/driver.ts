@@ -46,7 +46,7 @@ export interface ScenarioDriver {
   stabilized(id: Id): Promise<void>
   /** `ttlMs` 0 means no expiry. `from` is the node that gets the request; null picks any. */
   put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void>
-  remove(key: string): Promise<void>
+  remove(key: string, from: Id | null): Promise<void>
   get(key: string): Promise<string | null>
   owner(key: string): Promise<Id>
   /** Looks up an id, starting at the node `from`. */

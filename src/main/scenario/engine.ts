@@ -260,12 +260,12 @@ export class Engine {
   }
 
   async #keys(step: ScenarioStep): Promise<void> {
-    if (step.generate !== undefined) await this.#generate(step.generate, step.valueBytes)
     const from = step.from === undefined ? null : resolve(step.from, this.ring)
+    if (step.generate !== undefined) await this.#generate(step.generate, step.valueBytes, from)
     for (const [key, value] of Object.entries(step.put ?? {})) await this.#put(key, value, step.ttlSeconds, from)
     for (const key of step.delete ?? [])
       await this.#timed(async () => {
-        await this.#driver.remove(key)
+        await this.#driver.remove(key, from)
         this.written.values.set(key, null)
       })
   }
@@ -303,9 +303,9 @@ export class Engine {
     return { ...held, from: end(from), to: end(to) }
   }
 
-  async #generate(count: number, bytes = 0): Promise<void> {
+  async #generate(count: number, bytes = 0, from: Id | null = null): Promise<void> {
     const first = this.written.values.size + 1
-    for (let i = first; i < first + count; i++) await this.#put(...generated(i, bytes))
+    for (let i = first; i < first + count; i++) await this.#put(...generated(i, bytes), 0, from)
   }
 
   #put(key: string, value: string, ttlSeconds = 0, from: Id | null = null): Promise<void> {

@@ -168,8 +168,8 @@ export class LabDriver implements ScenarioDriver {
     await this.#call('key.put', { key, value: { encoding: 'utf8', data }, consistency, ...ttl, ...from })
   }
 
-  async remove(key: string): Promise<void> {
-    await this.#call('key.delete', { key, consistency: this.#consistency })
+  async remove(key: string, node: Id | null): Promise<void> {
+    await this.#call('key.delete', { key, consistency: this.#consistency, ...(node === null ? {} : { from: node }) })
   }
 
   async get(key: string): Promise<string | null> {

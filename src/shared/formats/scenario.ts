@@ -131,7 +131,7 @@ const stepSchema = z.strictObject({
     .max(MAX_TTL_MS / 1000)
     .optional(),
   delete: z.array(z.string().min(1)).min(1).optional(),
-  /** The entry node for the puts; by default, any node. */
+  /** The node at which the step's writes start; by default, any node. */
   from: nodeName.optional(),
   /** Generates this many keys, starting at `key:1`, with one value each. */
   generate: z.int().min(1).max(MAX_BULK_KEYS).optional(),

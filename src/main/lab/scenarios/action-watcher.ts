@@ -168,7 +168,7 @@ export class ActionWatcher {
       if (consistency !== this.#consistency) recorder.omit('the consistency levels of single requests')
       if (!('value' in request)) {
         this.#values.delete(key)
-        return recorder.add([{ delete: [key] }], nowMs)
+        return recorder.add([{ delete: [key], from }], nowMs)
       }
       const value = textOf(request.value.encoding, request.value.data)
       this.#values.set(key, value ?? request.value.data)

@@ -136,6 +136,23 @@ describe('a recorded scenario', () => {
     ])
   })
 
+  test('deletes keys at the nodes that deleted them, on both sides of a partition', async () => {
+    const lab = await started(8, 40)
+    const nodes = idsOf(lab, 'running')
+    const { rows } = await ok(lab, 'key.list', {})
+    await record(lab)
+    await ok(lab, 'node.bulk', { act: 'cut', nodes: nodes.slice(0, 4), confirm: true })
+    await lab.time.pass(3 * REST_MS)
+    // All three holders of these keys are on one side.
+    for (const side of [nodes.slice(0, 4), nodes.slice(4)]) {
+      const { key } = rows.find(({ owner }) => side.slice(0, 2).includes(owner ?? ''))!
+      await ok(lab, 'key.delete', { key, from: side[3] })
+    }
+    await ok(lab, 'fault.clear', {})
+    await lab.time.pass(3 * REST_MS)
+    await expectSame(lab)
+  })
+
   test('writes keys before the partition that began during their task', async () => {
     const lab = await started(6)
     await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 1)] })
