@@ -86,7 +86,7 @@ test('a scenario that a script starts puts and reads its own keys', async () => 
   })
   expect((await request('POST', '/api/lab/scenario.run', { text, confirm: true }))[0]).toBe(200)
   await waitFor(lab, () => expect(lab.model.scenario).toMatchObject({ state: 'passed', failures: [] }))
-  expect([lab.model.parked?.state.keys, lab.model.keys]).toEqual([5, 1])
+  await waitFor(lab, () => expect([lab.model.parked?.state.keys, lab.model.keys]).toEqual([5, 1]))
 })
 
 test('in a lab that had no ring, a script uses the temporary one', async () => {

@@ -32,7 +32,7 @@ describe('help and completion', () => {
       // Usage, description, sections, notes.
       expect(out, name).toMatch(new RegExp(`^usage: ${name} .+\n\n(\\S.*\n)+${body}(\n(\\S.*\n)+)?$`))
       const rows = /\noptions:\n((?: {2}.+\n)+)/.exec(out)?.[1]?.match(/^ {2}\S.*/gm) ?? []
-      const columns = rows.map((row) => /^ {2}(-\w, )?--[a-z-]+( [A-Z,.:|]+)? {2,}(?=\S)/.exec(row)?.[0].length)
+      const columns = rows.map((row) => /^ {2}(-\w, )?--[a-z-]+( [A-Z,.:|=]+)? {2,}(?=\S)/.exec(row)?.[0].length)
       expect([...new Set(columns)], name).toEqual([expect.any(Number)])
       expect(rows.at(-1), name).toMatch(/^ {2}-h, --help +print this help and exit$/)
     }

@@ -104,7 +104,9 @@ it('the keys of a hung node count as lost only once it crashes', async () => {
     lesson
   )
   await ring.setUp(0, [])
+  await lab.time.until(() => lab.model.keys === 30, 1000)
   const keys = lab.model.nodes.get('8'.padEnd(40, '0'))?.keys
+  expect(keys).toBeGreaterThan(0)
   expect((await ring.play(hang, { kind: 'number', value: 0 })).verdict).toMatchObject({ isRight: true })
   expect(lab.model.health.lostKeys).toBe(keys)
   expect((await ring.play(crash, null)).measured.numbers['lost']).toBe(keys)

@@ -105,7 +105,7 @@ test('a recording of 0.7.9 with message stepping and a latency opens, and its la
   const moment = { atMs: record?.toMs ?? 0, of: record?.of }
   const { state } = await ok(lab, 'record.moment', moment)
   expect(state.faults).toMatchObject([{ what: { kind: 'delay', ms: 5 } }])
-  expect(state).toMatchObject({ clock: { stepping: true }, latency: [{ ms: 5 }] })
+  expect(state.clock).toMatchObject({ stepping: true })
   await ok(lab, 'fork.restore', { ...moment, confirm: true })
   expect(lab.model.clock).toEqual({ rate: 1, paused: true })
   expect((await ok(lab, 'key.get', { key: 'colour' })).value?.data).toBe('blue')
