@@ -40,12 +40,14 @@ async function importKeys(flags: TargetFlags & { yes?: boolean }, file: string):
       text,
       stop: stop.signal,
       onProgress: ({ title, done, total }) => progress.show(`${title}: ${done} of ${total}`),
-      agree(counts) {
+      agree(counts, unknown = 0) {
         preview = counts
         hasPreview = true
         for (const note of counts.notes) remark(`${name}: ${oneLine(note)}`)
-        if (counts.replaced === 0) return
-        const summary = `${counts.replaced} of ${plural(counts.keys, 'key')} already ${counts.replaced === 1 ? 'exists' : 'exist'}`
+        const atRisk = counts.replaced + unknown
+        if (atRisk === 0) return
+        const verb = unknown > 0 ? 'may already exist' : atRisk === 1 ? 'already exists' : 'already exist'
+        const summary = `${atRisk} of ${plural(counts.keys, 'key')} ${verb}`
         if (flags.yes !== true)
           throw new OptionError(`${summary}: nothing is stored without --yes, which replaces them`)
         remark(`${summary} and will be overwritten`)

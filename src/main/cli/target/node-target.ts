@@ -7,7 +7,7 @@ import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { headlineOf, reportedProblem } from '../../../shared/wording/node-problems'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
-import { ChordError } from '../../chord/errors'
+import { CANNOT_TELL, ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import { inlineReader } from '../../lab/import/reader'
 import { type BulkDeps, BulkTasks } from '../../host/load/bulk'
@@ -136,11 +136,18 @@ export class NodeTarget implements Target {
         .finally(() => stop.removeEventListener('abort', cancel))
     }
     let replaced = 0
+    let unknown = 0
     const checked = await each('Checking the keys', async (_, key) => {
-      if ((await this.#client.get(key)).found) replaced++
+      try {
+        if ((await this.#client.get(key)).found) replaced++
+      } catch (cause) {
+        // Such a ring still takes writes.
+        if (!ChordError.from(cause).message.includes(CANNOT_TELL)) throw cause
+        unknown++
+      }
     })
     if (checked.state !== 'done') return { ...checked, done: 0 }
-    agree({ keys: entries.length, replaced, notes })
+    agree({ keys: entries.length, replaced, notes }, unknown)
     return each('Import', (_, key, value, ttlMs) => this.#client.put(key, value, ttlMs))
   }
 

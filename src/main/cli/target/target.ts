@@ -67,8 +67,8 @@ export interface Happening {
 export interface Import {
   readonly format: 'json' | 'csv'
   readonly text: string
-  /** Called with a preview before anything is stored. Throws to cancel the import. */
-  readonly agree: (preview: Responses['key.stake']) => void
+  /** Called with a preview before anything is stored. `unknown` keys may or may not exist. Throws to cancel the import. */
+  readonly agree: (preview: Responses['key.stake'], unknown?: number) => void
   readonly onProgress: (task: TaskView) => void
   /** Cancels the import. If no write has been sent yet, the import may reject with the signal's reason. */
   readonly stop: AbortSignal

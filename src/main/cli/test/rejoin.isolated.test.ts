@@ -1,5 +1,5 @@
 /** The parts of a return to the ring that the tests on processes (e2e/restarts) do not reach. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -16,6 +16,7 @@ import { isSkipped } from '../node/missing-peers'
 import { placeNode } from '../node/placement'
 import { NodeProcess, type NodeNotice } from '../node/process'
 import { RestartMessages } from '../node/restart-messages'
+import { ran } from './testing'
 
 function newFolder(): string {
   const path = mkdtempSync(join(tmpdir(), 'torus-lab-rejoin-'))
@@ -166,6 +167,23 @@ test('a new node refuses misses with the ring that it joins, until ten minutes a
   expect(await answers()).toEqual(['unavailable', 'unavailable'])
   aheadMs = 601_000
   expect(await answers()).toEqual(['not found', 'not found'])
+})
+
+test('an import stores its keys with --yes while former peers are missing', async () => {
+  const path = newFolder()
+  const first = await started({ path })
+  const second = await started({ through: first })
+  await first.stop()
+  await second.stop()
+  const again = await started({ path, at: first })
+  const file = join(newFolder(), 'keys.csv')
+  writeFileSync(file, 'key,value\ncolour,blue\n')
+  expect(await ran('import', file, '--at', again.address)).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/1 of 1 key may already exist.*--yes/)
+  })
+  expect(await ran('import', file, '--yes', '--at', again.address)).toMatchObject({ code: 0, out: 'stored 1 key\n' })
+  expect(await answerOf(again, 'colour')).toBe('blue')
 })
 
 test('no key reads as not found while a returning peer hands in its records, or before a peer of that peer is back', async () => {
