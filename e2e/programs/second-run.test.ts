@@ -112,6 +112,13 @@ describe.skipIf(lacks('python3'))('grade', () => {
     expect(output).toContain('5 submissions: 1 graded, 4 need attention.')
   })
 
+  test('skips the earlier grades of a class, to which the teacher has added a note', async () => {
+    addStudents('noted/class', 'ada', 'bob')
+    await grade('noted', '--class class --out class/first')
+    folderWith('noted/class/first/ada', 'feedback.txt', 'Well done.')
+    expect(await grade('noted', '--class class --out second')).toMatch(/^Skipped first[^]*^2 submissions/m)
+  })
+
   test('says what a stopped run has written, and leaves no empty table', async () => {
     addStudents('stop/class', 'ada')
     const hold = join(folderWith('stop', 'hold', ''), 'hold')

@@ -36,6 +36,12 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     expect(read('seen')).toBe('../files/report.txt\n'.repeat(2))
   })
 
+  test('run at the top of their copies if the command names no file, as a single one does', async () => {
+    for (const name of ['ada', 'bob']) folderWith(`package/${name}/chord`, '__main__.py', NODE)
+    const { output } = await grade('package/* --program "python3 -m chord" --no-isolate --out package-out')
+    expect(output).toMatch(/ada: 1 of 1[^]*2 graded/)
+  })
+
   test.each([
     ['--program ".venv/bin/python node.py"', '.venv/bin/python'],
     ['--program "python3 node.py" --build "cp ../shared/rpc.py ."', '../shared/rpc.py']

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { readTextOrNull } from '../../util/regular-file'
 import { PLATFORMS } from './download-names'
-import { diskEntry, type Entry, listFolder } from './entries'
+import { diskEntry, type Entry, isDocument, listFolder } from './entries'
 
 /** The files that `grade` writes beside the submissions' folders. */
 export const CLASS_FILES = ['grades.csv', ...PLATFORMS.map((one) => `${one}.csv`), 'junit.xml', 'index.html']
@@ -32,14 +32,18 @@ export function earlierFolders(out: string, current: readonly string[]): string[
   return others.filter((entry) => hasPage(entry, STUDENT_PAGE)).map(({ name }) => name)
 }
 
-/** Whether a folder on the disk holds nothing but grades. A student may hand in grades with a program or a report. */
+/**
+ * Whether a folder on the disk holds nothing but grades. A student may hand in the grades of a trial run with a program
+ * or a report. Documents among the grades of several students are the teacher's notes.
+ */
 export function isOutputFolder(folder: Entry, depth = 0): boolean {
   const entries = depth > MAX_DEPTH ? [] : entriesOf(folder)
-  const isOutput = ({ kind, name }: Entry): boolean => kind === 'file' && (isClassFile(name) || OTHER_OUTPUT.test(name))
+  const students = entries.filter((entry) => hasPage(entry, STUDENT_PAGE)).length
+  const isOutput = ({ kind, name }: Entry): boolean =>
+    kind === 'file' && (isClassFile(name) || OTHER_OUTPUT.test(name) || (students > 1 && isDocument(name)))
   const holdsOutput = (entry: Entry): boolean => (entry.kind === 'folder' ? entriesOf(entry) : [entry]).every(isOutput)
   // A stopped run, and release 0.3.0, write no page for the class.
-  if (hasPage(folder, CLASS_PAGE) || entries.some((entry) => hasPage(entry, STUDENT_PAGE)))
-    return entries.every(holdsOutput)
+  if (hasPage(folder, CLASS_PAGE) || students > 0) return entries.every(holdsOutput)
   return entries.length > 0 && entries.every((entry) => isOutputFolder(entry, depth + 1))
 }
 

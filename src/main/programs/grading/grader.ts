@@ -101,18 +101,21 @@ export class Grader {
 
   /** A single submission's folder that is ready to run is used where it is, so that the command can refer to files around it. */
   async #prepare(root: string): Promise<Located> {
-    const { folder, entries } = this.#submission
+    const { folder, isAlone, entries } = this.#submission
     const { recipes, users, inThread } = this.#plan
     const [recipe, other] = recipes
     this.#files = entries.map(({ name, kind }) => (kind === 'folder' ? `${name}/` : name))
-    if (folder !== null && users === null && recipe !== undefined && other === undefined && isReady(recipe, folder)) {
+    const runsAsItIs = folder !== null && recipe !== undefined && other === undefined && isReady(recipe, folder)
+    if (runsAsItIs && isAlone && users === null) {
       const program = await inThread('inspect', folder, recipe)
       this.#remarks.push(...(program?.remarks ?? []))
       if (program !== null) return program
     }
-    this.#prepared = await inThread('prepare', root, entries, recipes).catch((cause: unknown) => {
-      throw new CannotRun(`The submission was not unpacked: ${reasonOf(cause)}.`)
-    })
+    this.#prepared = await inThread('prepare', root, entries, recipes, runsAsItIs ? recipe : null).catch(
+      (cause: unknown) => {
+        throw new CannotRun(`The submission was not unpacked: ${reasonOf(cause)}.`)
+      }
+    )
     const { program, files, remarks } = this.#prepared
     this.#files = files
     this.#remarks.push(...remarks)

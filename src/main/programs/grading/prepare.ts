@@ -24,8 +24,13 @@ export interface Prepared {
   readonly mayLackCode: boolean
 }
 
-/** Fills the folder `root`. */
-export async function prepare(root: string, uploads: readonly Upload[], recipes: readonly Recipe[]): Promise<Prepared> {
+/** Fills the folder `root`. `ready` is the recipe that the original can run as it is, and so the copy too. */
+export async function prepare(
+  root: string,
+  uploads: readonly Upload[],
+  recipes: readonly Recipe[],
+  ready: Recipe | null = null
+): Promise<Prepared> {
   const commands = recipes.map(({ command, build = '' }) => `${build}\n${command}`)
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
   const unpacker = new Unpacker(root)
@@ -35,7 +40,7 @@ export async function prepare(root: string, uploads: readonly Upload[], recipes:
   let program: Located | string
   try {
     if (found.size === 0 && errors.length === 0) throw new CannotRun('The submission is empty.')
-    program = locate(root, [...saved], recipes)
+    program = (ready && (await inspect(root, ready))) ?? locate(root, [...saved], recipes)
   } catch (cause) {
     if (!(cause instanceof CannotRun)) throw cause
     // The missing program is probably in the file that could not be unpacked.

@@ -13,8 +13,10 @@ export interface Submission {
   readonly student: Student | null
   /** The latest upload first. */
   readonly entries: readonly Upload[]
-  /** Set if it is the only submission, and a folder that the command line names. */
+  /** Set for a folder that the command line names. */
   readonly folder: string | null
+  /** Whether the class has no other submission. */
+  readonly isAlone: boolean
   readonly remarks: readonly string[]
 }
 
@@ -36,7 +38,8 @@ export function submissionsOf({ groups, doubt }: Layout, folders: readonly strin
       name: uniqueName(given ?? safeName(nameOf(group, doubt === null)), taken),
       student: doubt === null ? student : null,
       entries: items.filter((item, i) => !isCopy(item, i)).flatMap(uploadsOf),
-      folder: given !== undefined && items.length === 1 && groups.length === 1 ? (entry.path ?? null) : null,
+      folder: given !== undefined && items.length === 1 ? (entry.path ?? null) : null,
+      isAlone: groups.length === 1,
       remarks: remark === undefined ? [] : [remark]
     }
   })
