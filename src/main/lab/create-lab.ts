@@ -32,8 +32,8 @@ export interface CreateLabOptions {
   settings?: Partial<LabSettings>
   /** Folder of the settings file. Without it, settings are not saved between runs. */
   settingsFolder?: string
-  /** Folder in which nodes and keys are saved, regardless of the settings. */
-  dataDir?: string | undefined
+  /** Folder in which nodes and keys are saved, regardless of the settings; null saves none. */
+  dataDir?: string | null | undefined
   /** Encrypts the records in that folder. Default: no encryption. */
   passphrase?: string | undefined
   /** Replication factor for this run. Overrides the saved setting until the user changes it. */

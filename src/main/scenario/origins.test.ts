@@ -7,7 +7,9 @@ import { readScenario } from './read'
 test.each([{ generate: 8 }, { put: { a: '1', b: '2', c: '3' } }, { delete: ['a', 'b', 'c'] }])(
   'the requests of %j start at the node that "from" names',
   async (action) => {
-    const scenario = readScenario(JSON.stringify({ name: 'x', nodes: 8, steps: [{ ...action, from: 'n5' }, { after: 500 }] }))
+    const scenario = readScenario(
+      JSON.stringify({ name: 'x', nodes: 8, steps: [{ ...action, from: 'n5' }, { after: 500 }] })
+    )
     const lab = new VirtualLab({ seed: 1 })
     const origins = new Set<string>()
     lab.subscribe((update) => {

@@ -73,7 +73,7 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
   )
   if (isAttached && options.program !== undefined) throw new OptionError('--program does not work with attach')
   const folder = options.settingsFolder ?? settingsFolder()
-  const lab = await labOf(options, folder)
+  const lab = await labOf(options, folder, isAttached)
   const { rendererDir } = BUNDLE
   const shareable = shareableLab(lab, {
     rendererDir,
@@ -108,7 +108,7 @@ function onNetwork({ links, network }: Pick<SharingStatus, 'links' | 'network'>)
   for (const link of links) printLine(`Viewers: ${link}`)
 }
 
-async function labOf(options: ServeOptions, folder: string | undefined): Promise<Lab> {
+async function labOf(options: ServeOptions, folder: string | undefined, isAttached: boolean): Promise<Lab> {
   const reader = threadedReader(BUNDLE.readerEntry)
   if (options.program !== undefined) {
     const { programLabOf } = await import('../program-lab')
@@ -122,7 +122,8 @@ async function labOf(options: ServeOptions, folder: string | undefined): Promise
     forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
     protoDir: BUNDLE.protoDir,
     settingsFolder: folder,
-    dataDir: options.data,
+    // The usual data folder holds another ring than the attached one.
+    dataDir: options.data ?? (isAttached ? null : undefined),
     passphrase: options.passphrase,
     replicas: options.ring.replicas,
     bits: options.ring.bits,

@@ -11,7 +11,7 @@ export async function checkSavedRing(lab: LabContext): Promise<void> {
   // The listed nodes may be those of a command that passed this check meanwhile.
   if (!savedRing.isOpen && saved !== null && saved.nodes.length > 0) {
     const advice = ring.isAttached
-      ? 'to add nodes to an attached ring, pass --data with an empty folder'
+      ? 'to add nodes to an attached ring, start attach without --data'
       : 'open it with Try again or lab.reopen; a reset instead keeps its folders as ID.forgotten-1'
     const size = plural(saved.nodes.length, 'node')
     throw new LabFailure('conflict', `data folder holds a saved ring that is not open: ${size} (${advice})`)
