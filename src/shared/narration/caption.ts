@@ -216,7 +216,8 @@ function beginning(narration: Narration): NarrationCaption {
   if (state === 'starting' || state === 'joining') {
     const onward = nodes.slice(nodes.findIndex(({ id }) => id === subject))
     const isNext = onward.find((one) => one.id === beat.node || isLive(one))?.id === beat.node
-    if (hasAny && isNext && owner !== null && owner !== beat.node)
+    // Keys that only a disk had are not on their owner.
+    if (hasAny && isNext && owner !== null && owner !== beat.node && (!hasKeys || survivors.includes(owner)))
       return [`${node} joins.`, `It will take over ${allKeys(narration)} from ${nodeLabel(owner)}.`]
     const isReplica = hasKeys && beat.node === narration.actor
     return [`${node} joins.`, isReplica ? `Its place is among the holders of ${theKeys(narration)}.` : '']
@@ -363,6 +364,7 @@ function aftermath(narration: Narration, holders: readonly Id[]): string {
   const { lostKeys = 0, survivors, servingSide, nodes } = narration
   if (lostKeys > 0)
     return `But the newest write of ${plural(lostKeys, 'key')} was lost: only nodes that stopped had it.`
+  if (narration.wereFound === true) return ''
   const none = keyCount(narration) === 1 ? 'It was not lost' : 'None was lost'
   if (narration.isLossy) return `${none}, because every write had reached a node that survived.`
   const others = survivors.filter((id) => !holders.includes(id))

@@ -101,7 +101,8 @@ function afterLoss(narration: Narration, { type, node, cause, keys }: EventOf<'k
   const isLoss = type === 'keys-lost'
   const lostWrites = narration.lostWrites + (isLoss && narration.holders.includes(node) ? keys : 0)
   if (cause === 'hung') return { ...narration, lostWrites }
-  return { ...narration, lostWrites, lostKeys: Math.max(0, (narration.lostKeys ?? 0) + (isLoss ? keys : -keys)) }
+  const lostKeys = Math.max(0, (narration.lostKeys ?? 0) + (isLoss ? keys : -keys))
+  return { ...narration, lostWrites, lostKeys, ...(isLoss ? {} : { wereFound: true }) }
 }
 
 /** The events since the last command that changed a node. */

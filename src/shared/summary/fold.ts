@@ -120,10 +120,19 @@ function after(before: Summaries, event: Recorded): Summaries {
 }
 
 function startingAfter(starting: Summaries['starting'], event: Recorded): Summaries['starting'] {
-  if (event.type !== 'node-state' && event.type !== 'keys-found') return starting
-  const { [event.node]: recovered, ...others } = starting
-  if (event.type === 'node-state') return event.after === 'starting' ? { ...others, [event.node]: 0 } : others
-  return recovered === undefined ? starting : { ...others, [event.node]: recovered + event.keys }
+  if (event.type === 'keys-found') {
+    const node = finderOf(starting, event)
+    return node === undefined ? starting : { ...starting, [node]: (starting[node] ?? 0) + event.keys }
+  }
+  if (event.type !== 'node-state') return starting
+  const { [event.node]: _recovered, ...others } = starting
+  return event.after === 'starting' ? { ...others, [event.node]: 0 } : others
+}
+
+/** The starting node whose disk had the keys. The event names only the last of their holders to stop. */
+function finderOf(starting: Summaries['starting'], { node, cause }: EventOf<'keys-found'>): Id | undefined {
+  const nodes = Object.keys(starting)
+  return node in starting ? node : cause !== 'hung' && nodes.length === 1 ? nodes[0] : undefined
 }
 
 function reopeningAfter(reopening: Summaries['reopening'], event: Recorded): Summaries['reopening'] {
@@ -160,7 +169,7 @@ function changed(all: All, event: Recorded, ring: Omit<Summaries, 'all'>): All {
     case 'view-changed':
       return withView(withoutKeyCount(all, event), event)
     case 'keys-found':
-      if (event.node in ring.starting) return all
+      if (finderOf(ring.starting, event) !== undefined) return all
       return newcomer(all, event.node, ({ recovered }) => ({ recovered: recovered + event.keys }))
     case 'health-changed':
       return withHealth(all, event)

@@ -228,7 +228,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     ],
     [
       /^It will take over .* from \w+\.$/,
-      () => isServed && whole().every(({ id }) => truth.membersAt(id)[0] === a) && isNext(actor)
+      () => isServed && hasAll(a) && whole().every(({ id }) => truth.membersAt(id)[0] === a) && isNext(actor)
     ],
     [/^\w+ owns the range, which has no keys\.$/, () => ownsAll(a) && isServed && stored.length === 0],
     [

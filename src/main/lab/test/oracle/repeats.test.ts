@@ -51,6 +51,20 @@ test('a restart from disk brings lost keys back into the captions', async () => 
   expect(summary).toBe(`${nodeLabel(restarted)} joined. It brought back ${Number(others) + 1} lost keys.`)
 })
 
+test.each([0, 1, 2])('holder %i of three brings their lost keys back from its disk', async (node) => {
+  const actions = [
+    after(5000, 'crash'),
+    after(200, 'crash'),
+    after(200, 'crash'),
+    { ...after(35_000, 'restart'), node }
+  ]
+  const { errors, transcript, last, summary, restarted } = await play({ ...RING, seed: 1, hasDisks: true, actions })
+  expect(last).not.toContain('None was lost')
+  const [, others] = /watermelon and (\d+) other keys are lost/.exec(transcript)!
+  expect(summary).toBe(`${nodeLabel(restarted)} joined. It brought back ${Number(others) + 1} lost keys.`)
+  expect(errors, transcript).toEqual([])
+})
+
 test('if a disk brings back more keys than the stream reports, the captions give no count', async () => {
   const lab = labWithDisks({ settings: { replicas: 1 } })
   onTestFinished(() => lab.close())

@@ -219,7 +219,12 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
       /^It also keeps copies of \d+ keys? that other nodes own$/,
       () => truth.replicas > 1 && received(({ total }) => total > 0)
     ],
-    [/^It brought back /, () => truth.had('keys-found', ({ node }) => node === actor)],
+    [
+      /^It brought back /,
+      () =>
+        truth.had('keys-found', ({ cause }) => cause !== 'hung') &&
+        truth.had('node-state', (e) => e.node === actor && e.after === 'starting' && e.before !== null)
+    ],
     [/^Partition: /, () => isSplit(numbers, truth)],
     [
       /^No messages pass between them$|^By default, a write needs most of the key’s copies on its side$/,
