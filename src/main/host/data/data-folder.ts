@@ -241,11 +241,22 @@ export class DataFolder {
   /** Forgets all nodes, or none if the program exits too early. Throws LabFailure. */
   async reset(erase: boolean): Promise<string[]> {
     try {
-      writeFileSync(join(this.#folder, erase ? RESET_MARKS.erase : RESET_MARKS.keep), '')
+      this.#mark(erase ? RESET_MARKS.erase : RESET_MARKS.keep)
     } catch (cause) {
       throw unusable(this.#folder, cause)
     }
     return this.finishReset()
+  }
+
+  /** A disk that is too full for an empty file can still rename one, and nothing reads LevelDB's own log. */
+  #mark(name: string): void {
+    try {
+      writeFileSync(join(this.#folder, name), '')
+    } catch (cause) {
+      const log = join(this.#folder, 'lab', 'LOG')
+      if (!['ENOSPC', 'EDQUOT'].includes((cause as NodeJS.ErrnoException).code ?? '') || !existsSync(log)) throw cause
+      renameOver(log, join(this.#folder, name))
+    }
   }
 
   /** Completes a reset that has begun, if there is one. No node may start before that. Throws LabFailure. */

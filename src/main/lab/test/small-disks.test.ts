@@ -112,12 +112,15 @@ describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission
     await expectAll(lab)
   })
 
-  test('a reset frees a full disk', async () => {
-    const disk = smallDisk('size=4m')
+  test.each([
+    ['bytes', fill],
+    ['files', useUpFiles]
+  ])('a reset frees a disk that has no more %s', async (_, useUp) => {
+    const disk = smallDisk('size=4m,nr_inodes=200')
     const folder = rings.folder(3, join(disk, 'data'))
     const lab = rings.lab(folder, 3)
     await rings.open(lab)
-    fill(disk)
+    useUp(disk)
     await ok(lab, 'lab.reset', { confirm: true })
     expect(readdirSync(join(folder, 'nodes'))).toEqual([])
     await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 })
