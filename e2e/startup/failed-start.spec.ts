@@ -17,9 +17,13 @@ test('a failed start shows its cause, and Try again opens the saved ring', { tag
     await expect(page.getByRole('heading', { name: 'The ring did not start' })).toBeVisible()
     await expect(page.getByRole('alert').filter({ hasText: `Data folder is in use: ${folder}` })).toBeVisible()
     expect(await status()).toBe(1)
+    await page.getByRole('button', { name: 'Try again' }).click()
+    const errors = page.getByText('Data folder is in use')
+    await expect.poll(() => errors.count()).toBeGreaterThan(1)
     await first.stop()
     await page.getByRole('button', { name: 'Try again' }).click()
     await expect(page.getByTestId('health')).toContainText('2 nodes · ring ideal · 5 keys')
+    await expect(page.locator('.toast', { has: errors })).toHaveCount(0)
     expect(await status()).toBe(0)
   } finally {
     await Promise.all([first.stop(), second.stop()])

@@ -7,7 +7,7 @@ import { sendRequest } from '../state/queries/session'
 import { failureMessage, requestOrToast, startLab } from './lab'
 import { windowStore } from '../state/window/lab'
 import { DEFAULT_PREFERENCES } from '../state/window/preferences'
-import { prefer, toast } from './window'
+import { dismissToast, prefer, toast } from './window'
 import type { WindowState } from '../state/window/window-state'
 
 let reportedProblem: string | null = null
@@ -77,6 +77,8 @@ export async function startUsualRing(): Promise<void> {
 export async function retryStart(): Promise<void> {
   const opened = await requestOrToast('lab.reopen', {})
   if (opened === null) return
+  // Errors stay until they are dismissed, and those of an empty lab are about its start.
+  for (const { toast: id, tone } of windowStore.get().toasts) if (tone === 'bad') dismissToast(id)
   for (const error of opened.troubles ?? []) toast('bad', failureMessage({ message: error }))
   if (opened.nodes.length + opened.down === 0) await startUsualRing()
 }

@@ -64,6 +64,8 @@ export const settingsView = z.strictObject({
   /** The settings file, or null if the settings are not saved. */
   file: z.string().nullable(),
   /** What was wrong with the file when it was last read, or null. */
-  problem: z.string().nullable()
+  problem: z.string().nullable(),
+  /** Set if the usual data folder holds a ring that this run did not open, because saving was off. */
+  hasClosedRing: z.literal(true).optional()
 })
 export type SettingsView = z.output<typeof settingsView>

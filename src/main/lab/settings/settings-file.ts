@@ -40,14 +40,18 @@ interface Content {
 export function openSettings(folder: string, dataDir?: string): SettingsFile {
   const file = join(folder, FILE)
   const { text, settings, problem } = read(file)
-  const isOffByDefault =
-    !settings.keepData && (text === null || readBySchema(z.looseObject({}), text)['keepData'] !== false)
+  const isOffByDefault = text === null || readBySchema(z.looseObject({}), text)['keepData'] !== false
+  const hasClosedRing = dataDir !== undefined && !settings.keepData && holdsRing(dataDir)
   const closedRing =
-    dataDir !== undefined && isOffByDefault && holdsRing(dataDir)
+    hasClosedRing && isOffByDefault
       ? `saving is off, so the saved ring in ${dataDir} is not open (to open it, turn on "Save nodes and keys to disk" in the settings, and restart the lab)`
       : null
   const problems = [problem, closedRing].filter((one) => one !== null).join('; ') || null
-  return new SettingsStore(settings, { file, write: (next, before) => write(file, next, before) }, problems)
+  return new SettingsStore(
+    settings,
+    { file, write: (next, before) => write(file, next, before), hasClosedRing },
+    problems
+  )
 }
 
 function read(file: string): Content {

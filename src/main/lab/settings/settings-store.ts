@@ -15,6 +15,7 @@ export interface SettingsFile {
 /** Where settings are saved. */
 interface Target {
   readonly file: string
+  readonly hasClosedRing?: boolean
   /** Saves what differs from `before`. Returns what is wrong with the file, if anything. Throws LabFailure. */
   write(settings: SavedSettings, before: SavedSettings): string | null | void
 }
@@ -32,7 +33,8 @@ export class SettingsStore implements SettingsFile {
 
   view(): SettingsView {
     const file = this.#target?.file ?? null
-    return { kept: this.#saved, defaults: DEFAULT_SAVED_SETTINGS, file, problem: this.#problem }
+    const closed = this.#target?.hasClosedRing === true ? ({ hasClosedRing: true } as const) : {}
+    return { kept: this.#saved, defaults: DEFAULT_SAVED_SETTINGS, file, problem: this.#problem, ...closed }
   }
 
   keep(settings: SavedSettings): void {

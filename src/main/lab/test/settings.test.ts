@@ -53,6 +53,12 @@ describe('a saved ring whose settings are lost', () => {
     }
   )
 
+  it.each(['', '{"keepData": false}'])('is known to the box that turns saving on, with the file “%s”', async (text) => {
+    written(text)
+    expect(await ok(labOf(), 'settings.set', { keepData: true })).toMatchObject({ hasClosedRing: true })
+    expect((await ok(labOf(), 'settings.get', {})).hasClosedRing).toBeUndefined()
+  })
+
   it('is not named if the user has turned saving off, or has chosen a folder', async () => {
     expect(await problemOf(join(folder, 'data'))).toBeNull()
     written({ keepData: false })
