@@ -44,12 +44,16 @@ export function figuresOf({ state, batches, survivingKeys }: Run, toMs = Infinit
     end = foldBatch(end, batch)
     cost = { ms: batch.atMs - state.atMs, calls: cost.calls + batch.rpcs }
     // A repair can begin and end within one batch.
-    if (batch.events.some(({ type }) => type === 'successors-changed' || type === 'predecessor-changed'))
-      pointers = null
+    const has = (...types: string[]): boolean => batch.events.some(({ type }) => types.includes(type))
+    if (has('successors-changed', 'predecessor-changed')) pointers = null
     if (end.copies?.repaired !== before.copies?.repaired) replicas = null
+    // In a ring that does not change, only a write in flight lacks a copy, and that needs no repair.
+    const hasChanged = pointers === null || has('node-state')
     pointers = hasIdealPointers(end) ? (pointers ?? cost) : null
-    replicas = isFullyReplicated(end) ? (replicas ?? cost) : null
+    if (isFullyReplicated(end)) replicas ??= cost
+    else if (hasChanged) replicas = null
   }
+  if (!isFullyReplicated(end)) replicas = null
   const areKeysKnown = !hasUnknownCounts(state.nodes) && !hasUnknownCounts(end.nodes)
   return {
     keysLost: areKeysKnown ? Math.max(0, lostKeys(end) - lostKeys(state)) : null,

@@ -52,6 +52,15 @@ test.each([1, 3])('a join moves the keys of its arc, but no key that is new, wit
   expect(figures).toMatchObject({ keysLost: 0, keysMoved: keysIn('3', '4') })
 })
 
+test('writes after a repair do not delay it, although their copies take time', async () => {
+  const { figures } = await measured(3, async (lab) => {
+    await crash('5')(lab)
+    await lab.time.pass(5000)
+    await ok(lab, 'key.generate', { count: 20 })
+  })
+  expect(figures).toEqual((await measured(3, crash('5'))).figures)
+})
+
 test('a key that returns to its owner has not moved', async () => {
   const { figures } = await measured(3, async (lab) => {
     await ok(lab, 'node.add', { id: idOf('4') })

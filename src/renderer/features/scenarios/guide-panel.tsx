@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'react'
 import type { ScenarioView } from '../../../shared/model/types'
 import { showScenarioText } from '../../actions/scenario'
 import { showInDrawer } from '../../actions/window'
+import { useWindow } from '../../state/window/lab'
 import { PanelHead } from '../../ui/panel-head'
 import { WithTerms } from '../../ui/term'
 import { dropSecondClick } from '../lessons/second-click'
@@ -14,6 +15,7 @@ export function GuidePanel({ run }: { run: ScenarioView }) {
   const { name, state, failures, guide } = run
   const { about = '', shown = [], captions = 0, waiting = false } = guide ?? {}
   const isOver = state !== 'running'
+  const progress = useWindow(({ live }) => (live.clock.paused ? 'The ring is paused.' : 'In progress.'))
   const primary = useRef<HTMLButtonElement>(null)
   const end = useRef<HTMLDivElement>(null)
   // Wait one animation frame, because a closing dialog releases the focus late.
@@ -70,7 +72,7 @@ export function GuidePanel({ run }: { run: ScenarioView }) {
         >
           {isOver ? 'Close' : shown.length === 0 ? 'Start' : 'Next'}
         </button>
-        <span className="hint">{isOver || waiting ? '' : shown.length === 0 ? 'Preparing.' : 'In progress.'}</span>
+        <span className="hint">{isOver || waiting ? '' : shown.length === 0 ? 'Preparing.' : progress}</span>
         <button type="button" className="button bare" onClick={edit}>
           Edit JSON
         </button>

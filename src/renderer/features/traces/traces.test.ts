@@ -97,6 +97,13 @@ describe('the list', () => {
     ])
   })
 
+  it('gives a request its own duration, which includes the time between its calls', () => {
+    const requests = [{ trace: 1, op: 'get', tookMs: 1391 } as LookupView]
+    expect(tracesOf(EMPTY_LAB, log, { kind: 'request', method: '', node: '' }, requests)).toMatchObject([
+      { tookMs: 1391 }
+    ])
+  })
+
   it('names a request by its operation, and finds it by that name', () => {
     const put = event(call(30, 0, '0a1f', '5e91', 300, { trace: 3 }))
     const requests = [{ trace: 3, op: 'put' } as LookupView]

@@ -48,10 +48,14 @@ export function tracesOf(
     if (calls === undefined) byTrace.set(event.trace ?? 0, [event])
     else calls.push(event)
   }
-  const operations = new Map(requests.map(({ trace, op }) => [trace, op]))
+  const requestOf = new Map(requests.map((request) => [request.trace, request]))
   const rows = [...byTrace].flatMap(([trace, calls]) => {
-    const operation = operations.get(trace) ?? operationOf(calls)
-    return fits(calls, operation, filter) ? [rowOf(clock, trace, calls, operation)] : []
+    const request = requestOf.get(trace)
+    const operation = request?.op ?? operationOf(calls)
+    if (!fits(calls, operation, filter)) return []
+    const row = rowOf(clock, trace, calls, operation)
+    // A request also takes time without any call, as when it waits for a takeover.
+    return [{ ...row, tookMs: request?.tookMs ?? row.tookMs }]
   })
   return rows.sort((a, b) => b.startedMs - a.startedMs || b.trace - a.trace).slice(0, MAX_TRACES)
 }
