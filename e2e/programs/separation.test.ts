@@ -51,6 +51,13 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     expect(output).toContain(`Name it by its absolute path: ${path}\n`)
   })
 
+  test('name --env if a command needs a variable that it did not get', async () => {
+    addStudent('variable/ada')
+    const run = (more = '') => grade(`variable/ada --program '$PY node.py' --out variable-out ${more}`, 'PY=python3')
+    expect((await run()).output).toContain('pass --env NAME')
+    expect((await run('--env PY')).output).toMatch(/^ada: 1 of 1(?![^]*--env)/m)
+  })
+
   test('do not run without consent, and a single one runs in its own folder', async () => {
     for (const name of ['ada', 'bob']) addStudent(`consent/${name}`, `touch ran "${scratch}/ran"`)
     for (const args of ['consent/*', '--class consent'])

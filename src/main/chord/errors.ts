@@ -21,7 +21,7 @@ export type ChordErrorCode =
   | 'internal'
 
 /** Begins the message of a get that found nothing in a ring that may lack keys. */
-export const CANNOT_TELL = 'cannot tell whether'
+export const EXISTENCE_UNKNOWN = 'cannot tell whether'
 
 export class ChordError extends Error {
   readonly code: ChordErrorCode

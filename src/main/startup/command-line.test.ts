@@ -110,7 +110,9 @@ describe('command line of the installed program', () => {
   test('distinguishes values that start with a dash from options', () => {
     expect(read('--open=-a')).toMatchObject({ file: resolve('-a') })
     expect(read('--', '--nodes')).toMatchObject({ file: resolve('--nodes') })
-    expect(() => read('--open', '--nodes=3')).toThrow(new OptionError('--open is missing its value'))
+    expect(() => read('--open', '--nodes=3')).toThrow(
+      new OptionError('--open is missing its value (write --open=--nodes=3 if that is its value)')
+    )
     expect(() => read('--nodes', '-1')).toThrow('--nodes is not a whole number from 0 to 1024: -1')
     expect(() => read('--version=2')).toThrow(new OptionError('--version takes no value: 2'))
   })

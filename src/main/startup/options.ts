@@ -137,7 +137,9 @@ function addOptions(command: Command, { options = {} }: Partial<CommandSpec>, ar
       command.on(`option:${name}`, (text?: string) => {
         // A negative number is a value, so that the range check can name it.
         const isOption = /^-[^\d]/.test(text ?? '') && !args.includes(`--${name}=${text}`)
-        if (text === '' || isOption) throw new OptionError(`--${name} is missing its value`)
+        if (text === '') throw new OptionError(`--${name} is missing its value`)
+        if (isOption)
+          throw new OptionError(`--${name} is missing its value (write --${name}=${text} if that is its value)`)
         if (multiple || variadic) return void (values[key] = [...((values[key] ?? []) as string[]), text as string])
         // Commander would silently take the last value.
         if (given.has(key)) throw new OptionError(`option given twice: --${name}`)

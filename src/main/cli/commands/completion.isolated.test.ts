@@ -61,7 +61,7 @@ describe('help and completion', () => {
     for (const value of ['', '--json'])
       expect(await ran(name, option, value, '--unknown')).toMatchObject({
         code: 2,
-        err: `torus-lab: ${option} is missing its value\n`
+        err: `torus-lab: ${option} is missing its value${value && ` (write ${option}=${value} if that is its value)`}\n`
       })
   })
 

@@ -135,6 +135,7 @@ async function run(values: Options, ...given: string[]): Promise<number> {
     graded.forEach(writeResults)
     printLine(`\n${summaryOf(graded)}.`)
     adviseAbsolutePaths(graded, recipes)
+    adviseVariables(graded)
     const files = out === undefined ? [] : writeClass(out, graded, { layout, notes }, values, points)
     const written = [...files, gradescope ?? []].flat()
     printLine(`Wrote ${written.join(', ')}`)
@@ -225,6 +226,12 @@ function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe
         `The submissions ran in copies, which may lack a file of the command. Name it by its absolute path: ${path}`
       )
     )
+}
+
+/** The shell, an interpreter or a build tool may need a variable that `grade` withholds. */
+function adviseVariables(graded: readonly Graded[]): void {
+  if (graded.some(({ attention }) => /The (program did not start|build failed)/.test(attention ?? '')))
+    printLine('Programs and builds get only the variables of toolchains. If they need another, pass --env NAME.')
 }
 
 function classReader(

@@ -7,7 +7,7 @@ import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { headlineOf, reportedProblem } from '../../../shared/wording/node-problems'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
-import { CANNOT_TELL, ChordError } from '../../chord/errors'
+import { EXISTENCE_UNKNOWN, ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import { inlineReader } from '../../lab/import/reader'
 import { type BulkDeps, BulkTasks } from '../../host/load/bulk'
@@ -142,7 +142,7 @@ export class NodeTarget implements Target {
         if ((await this.#client.get(key)).found) replaced++
       } catch (cause) {
         // Such a ring still takes writes.
-        if (!ChordError.from(cause).message.includes(CANNOT_TELL)) throw cause
+        if (!ChordError.from(cause).message.includes(EXISTENCE_UNKNOWN)) throw cause
         unknown++
       }
     })
