@@ -1,6 +1,6 @@
 /** Every duration about the ring is on the nodes' clock, so it does not depend on how the ring was watched. */
 import { expect, onTestFinished, test } from 'vitest'
-import { ok, virtualLab, waitFor } from '../../src/main/lab/test/testing'
+import { ok, send, virtualLab, waitFor } from '../../src/main/lab/test/testing'
 import { columnOf, lossWarning } from '../../src/renderer/features/fork/fork-figures'
 import { EMPTY_MODEL, extended } from '../../src/renderer/features/timeline/timeline-model'
 import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
@@ -98,6 +98,20 @@ test('the same actions show the same durations at the slowest speed, at the fast
   const expected = Object.fromEntries(Object.entries(fastest).map(([name, ms]) => [name, near(ms)]))
   expect(await durationsAt(MAX_MESSAGE_MS, 0), JSON.stringify(fastest)).toEqual(expected)
   expect(await durationsAt(MIN_MESSAGE_MS, 120_000), JSON.stringify(fastest)).toEqual(expected)
+})
+
+test('a request that fails does not count a pause either', async () => {
+  const { lab, window, pass } = await watchedRing()
+  await ok(lab, 'node.bulk', { act: 'cut', nodes: [IDS[4]!], confirm: true })
+  await ok(lab, 'clock.slow', { messageMs: MIN_MESSAGE_MS })
+  const reply = send(lab, 'key.get', { key: 'user:0001', from: IDS[4]! })
+  await pass(70)
+  await ok(lab, 'clock.slow', { paused: true })
+  await lab.time.pass(120_000)
+  await ok(lab, 'clock.slow', { paused: false })
+  expect(await reply).toMatchObject({ ok: false })
+  await waitFor(lab, () => expect(window.view.lookups.at(-1)).toMatchObject({ ok: false }))
+  expect(window.view.lookups.at(-1)!.tookMs).toBeLessThan(15_000)
 })
 
 test('a replay of three crashes in slow motion loses as many keys as the real run, and more with two copies', async () => {
