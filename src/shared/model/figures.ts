@@ -48,12 +48,11 @@ export function figuresOf({ state, batches, survivingKeys }: Run, toMs = Infinit
     if (has('successors-changed', 'predecessor-changed')) pointers = null
     if (end.copies?.repaired !== before.copies?.repaired) replicas = null
     // In a ring that does not change, only a write in flight lacks a copy, and that needs no repair.
-    const hasChanged = pointers === null || has('node-state')
+    const hasChanged = pointers === null || has('node-state') || end.copies?.wanted !== before.copies?.wanted
     pointers = hasIdealPointers(end) ? (pointers ?? cost) : null
     if (isFullyReplicated(end)) replicas ??= cost
     else if (hasChanged) replicas = null
   }
-  if (!isFullyReplicated(end)) replicas = null
   const areKeysKnown = !hasUnknownCounts(state.nodes) && !hasUnknownCounts(end.nodes)
   return {
     keysLost: areKeysKnown ? Math.max(0, lostKeys(end) - lostKeys(state)) : null,

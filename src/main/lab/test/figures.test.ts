@@ -61,6 +61,11 @@ test('writes after a repair do not delay it, although their copies take time', a
   expect(figures).toEqual((await measured(3, crash('5'))).figures)
 })
 
+test('more copies take time, although no node changes', async () => {
+  const { figures } = await measured(1, (lab) => ok(lab, 'settings.set', { replicas: 3 }))
+  expect(figures.copiesMs).toBeGreaterThan(50)
+})
+
 test('a key that returns to its owner has not moved', async () => {
   const { figures } = await measured(3, async (lab) => {
     await ok(lab, 'node.add', { id: idOf('4') })
