@@ -56,6 +56,10 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     const run = (more = '') => grade(`variable/ada --program '$PY node.py' --out variable-out ${more}`, 'PY=python3')
     expect((await run()).output).toContain('pass --env NAME')
     expect((await run('--env PY')).output).toMatch(/^ada: 1 of 1(?![^]*--env)/m)
+    folderWith('variable/bob', 'node.py', 'def')
+    expect((await grade('variable/* --no-isolate --out variable-both')).output).toMatch(
+      /1 needs attention(?![^]*--env)/
+    )
   })
 
   test('do not run without consent, and a single one runs in its own folder', async () => {
@@ -193,6 +197,13 @@ describe.skipIf(!IS_ROOT || !existsSync('/usr/bin/python3'))('--isolate', () => 
       expect(await isolated(args)).toEqual({ code: 2, output: expect.stringContaining(`: ${download}\n`) })
     chmodSync(join(open, 'root'), 0o700)
     expect((await isolated(`--class ${download}`)).output).toContain('2 graded')
+  })
+
+  test('runs a command that names no file inside the only folder of a submission', async () => {
+    const folder = join(open, 'wrapped/ada')
+    mkdirSync(join(folder, 'hw'), { recursive: true })
+    writeFileSync(join(folder, 'hw/node.py'), NODE)
+    expect((await isolated(`${folder} --program "/usr/bin/python3 -m node"`)).output).toContain('ada: 1 of 1')
   })
 
   test('grades a single readable submission, as on Gradescope', async () => {

@@ -105,8 +105,9 @@ export class Grader {
     const { recipes, users, inThread } = this.#plan
     const [recipe, other] = recipes
     this.#files = entries.map(({ name, kind }) => (kind === 'folder' ? `${name}/` : name))
-    const runsAsItIs = folder !== null && recipe !== undefined && other === undefined && isReady(recipe, folder)
-    if (runsAsItIs && isAlone && users === null) {
+    const runsAsItIs =
+      folder !== null && users === null && recipe !== undefined && other === undefined && isReady(recipe, folder)
+    if (runsAsItIs && isAlone) {
       const program = await inThread('inspect', folder, recipe)
       this.#remarks.push(...(program?.remarks ?? []))
       if (program !== null) return program
