@@ -27,6 +27,8 @@ export class ChordError extends Error {
   readonly code: ChordErrorCode
   /** The hops that the request took before it failed. */
   path: readonly Hop[] = []
+  /** How long the request took on the node's clock, if it got as far as routing. */
+  tookMs = 0
 
   constructor(code: ChordErrorCode, message: string, options?: ErrorOptions) {
     super(message, options)

@@ -46,14 +46,12 @@ export class UserRequests {
     const { tracing } = node
     const by = tracing.begin('request', null, request.trace)
     const traced = { ...base, trace: by.trace }
-    const startedMs = node.now()
     try {
       const outcome = await this.#counted(request, base.atMs, () => tracing.within(by, () => run(node)))
       return { lookup: outcomeView(traced, outcome), value: op === 'get' ? valueOf(outcome) : null, failure: null }
     } catch (cause) {
       const failure = failureOf(cause)
-      const path = cause instanceof ChordError ? cause.path : []
-      const tookMs = node.now() - startedMs
+      const { path, tookMs } = cause instanceof ChordError ? cause : { path: [], tookMs: 0 }
       return { lookup: outcomeView(traced, { ...failure, path, tookMs }), value: null, failure }
     }
   }
