@@ -4,6 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { NodeRef } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
 import type { Recovery } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 import { neighboursOf } from './missing-peers'
@@ -21,9 +22,12 @@ export class AwaitedPeers {
   /** The ids that have been awaited, so that two nodes cannot keep reminding each other of a peer that is back. */
   readonly #known = new Set<string>()
   #untilMs = 0
+  /** Whether a get may miss a record of this node's folder. */
+  #hasUnmerged: boolean
 
-  constructor(node: ChordNode) {
+  constructor(node: ChordNode, hasRecords: boolean) {
     this.#node = node
+    this.#hasUnmerged = hasRecords
   }
 
   get peers(): readonly NodeRef[] {
@@ -34,11 +38,12 @@ export class AwaitedPeers {
   get report(): Recovery {
     const awaited = [...this.peers]
     const leftMs = awaited.length === 0 ? 0 : Math.max(0, Math.ceil(this.#untilMs - performance.now()))
-    return { awaited, leftMs, holdsBack: this.#node.state !== 'running' || this.#node.hasOrphans }
+    return { awaited, leftMs, holdsBack: this.#node.state !== 'running' || this.#hasUnmerged }
   }
 
   /** Call this before the node joins through `contacts`, or starts a ring if there are none. */
   async begin(contacts: readonly NodeRef[], formerPeers: readonly NodeRef[]): Promise<void> {
+    void this.#awaitMerge()
     const reports = await Promise.all(contacts.map((contact) => this.#reportOf(contact).catch(() => undefined)))
     const leftMs = contacts.length === 0 ? GONE_AFTER_MS : Math.max(...reports.map((one) => one?.leftMs ?? 0))
     // A ring that awaits no peer has all its keys: a former peer that is missing from it has handed over or crashed.
@@ -46,6 +51,21 @@ export class AwaitedPeers {
     this.#untilMs = performance.now() + Math.min(leftMs, GONE_AFTER_MS)
     this.#add([...reports.flatMap((one) => one?.awaited ?? []), ...formerPeers])
     void this.#poll()
+  }
+
+  /**
+   * A record reaches its coordinator as an orphan, or by anti-entropy if this node joins its view first. Under steady
+   * writes some ids always differ, so it is enough that each has agreed once.
+   */
+  async #awaitMerge(): Promise<void> {
+    let pending: ReadonlySet<Id> | null = null
+    while (this.#hasUnmerged && this.#node.state !== 'stopped') {
+      await pause(POLL_MS, null, { ref: false })
+      const ids = this.#node.state === 'running' ? await this.#node.unmergedIds().catch(() => null) : null
+      if (ids === null) continue
+      pending = new Set<Id>(ids.filter((id) => pending?.has(id) ?? true))
+      this.#hasUnmerged = pending.size > 0
+    }
   }
 
   #add(peers: readonly NodeRef[]): void {

@@ -104,7 +104,7 @@ export class Rejoin {
 
   /** Call this before the node joins through `contacts`, or starts a ring if there are none. */
   enter(node: ChordNode, contacts: readonly NodeRef[]): Promise<void> {
-    this.#awaited = new AwaitedPeers(node)
+    this.#awaited = new AwaitedPeers(node, (this.#options.store?.size ?? 0) > 0)
     return this.#awaited.begin(contacts, this.#options.formerPeers)
   }
 

@@ -2,10 +2,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
+import { AntiEntropy } from '../../chord/replication/anti-entropy'
+import { Orphans } from '../../chord/replication/orphans'
 import { RingClient } from '../../rpc/client/client'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 import { RingServer } from '../../rpc/server/server'
@@ -25,7 +28,12 @@ function newFolder(): string {
 }
 
 /** Assembles a node as the command does. With `at`, it has that node's id, and its address unless it has a folder. */
-async function assemble({ through, at, path }: { through?: NodeRef; at?: NodeRef; path?: string } = {}) {
+async function assemble({
+  through,
+  at,
+  path,
+  replicas
+}: { through?: NodeRef; at?: NodeRef; path?: string; replicas?: number } = {}) {
   const port = at === undefined || path !== undefined ? 0 : Number(at.address.split(':')[1])
   const server = await RingServer.bind({ space: SPACE_160, port })
   const self = { id: at?.id ?? hashId(SPACE_160, server.address), address: server.address }
@@ -42,7 +50,15 @@ async function assemble({ through, at, path }: { through?: NodeRef; at?: NodeRef
     log: (message) => log.push(message)
   })
   const notices: NodeNotice[] = []
-  const options = { space: SPACE_160, successors: 8, stabilizeMs: 100, rpcTimeoutMs: 3000, ring, rejoin }
+  const options = {
+    space: SPACE_160,
+    successors: 8,
+    stabilizeMs: 100,
+    rpcTimeoutMs: 3000,
+    ...(replicas && { replicas }),
+    ring,
+    rejoin
+  }
   const process = new NodeProcess(server, self, { ...options, store: saved?.store }, (one) => notices.push(one))
   onTestFinished(() => process.abandon().then(() => saved?.store.end()))
   const node = {
@@ -214,4 +230,40 @@ test('no key reads as not found while a returning peer hands in its records, or 
   await returning
   expect([...answers]).not.toContain('not found')
   await expect.poll(() => answerOf(again, 'never written')).toBe('not found')
+})
+
+test('no key reads as not found while only a new member of its view has it', async () => {
+  const [one, other] = [
+    { path: newFolder(), replicas: 3 },
+    { path: newFolder(), replicas: 3 }
+  ]
+  const first = await started(one)
+  const second = await started({ ...other, through: first })
+  // A node's own id is a key that it owns, however the ids fall.
+  const keys = [first.address, second.address]
+  const client = new RingClient(first.address)
+  for (const key of keys) await client.put(key, Buffer.from('saved'))
+  client.close()
+  await first.stop()
+  await second.stop()
+
+  // The returning node joins the views before it has handed in its records, so only anti-entropy finds them.
+  const { repair } = AntiEntropy.prototype
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(Orphans.prototype, 'handOff').mockResolvedValue(false)
+  vi.spyOn(AntiEntropy.prototype, 'repair').mockImplementation(async function (this: AntiEntropy, ...args) {
+    await pause(1000)
+    return repair.apply(this, args)
+  })
+  const again = await started({ ...one, at: first })
+  const returned = await started({ ...other, at: second, through: again })
+  const answers = new Set<string>()
+  const read = async (): Promise<string[]> => {
+    const all = await Promise.all([again, returned].flatMap((node) => keys.map((key) => answerOf(node, key))))
+    for (const answer of all) answers.add(answer)
+    return [...new Set(all)]
+  }
+  await expect.poll(read, { interval: 10 }).toEqual(['saved'])
+  expect([...answers]).not.toContain('not found')
+  for (const node of [again, returned]) await expect.poll(() => answerOf(node, 'never written')).toBe('not found')
 })
