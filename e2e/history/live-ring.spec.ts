@@ -74,7 +74,7 @@ test('Space, Pause and the arrows leave the form and the result of What if alone
   await expect.poll(isPaused).toBe(true)
   await win.button(/^Resume/).click()
   await expect.poll(isPaused).toBe(false)
-  await win.button(/^Pause/).click()
+  await win.button('Pause the ring').click()
   await expect.poll(isPaused).toBe(true)
   await page.keyboard.press('ArrowLeft')
   await expect(win.banner).toContainText('Viewing')
