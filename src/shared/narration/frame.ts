@@ -145,7 +145,9 @@ function withKeys(before: Narration, placement: Placement, world: World): Narrat
   const start = startInView(placement.start, before.subject, world)
   // Lost keys have no holders, and their count must not fall.
   const staysLost = before.keys?.fate === 'lost' && keysIn(before, placement, world).keys.fate === 'lost'
-  const narration = staysLost ? before : { ...before, start }
+  const narration = staysLost
+    ? { ...before, ...(start !== before.start && { viewStart: start }) }
+    : { ...before, start }
   const { keys, holders } = keysIn(narration, placement, world)
   const spares = before.keys === null ? holders.filter((id) => !narration.members.includes(id)) : []
   // An earlier action has stopped the only node that reported the view.

@@ -1,4 +1,5 @@
 /** Keeps the narration of the latest action up to date with the lab's batches. Pure. */
+import equal from 'fast-deep-equal'
 import type { FlightView } from '../../../shared/model/schemas/slow-motion'
 import type { Beat, Narration } from '../../../shared/model/schemas/narration'
 import type { Batch } from '../../../shared/model/schemas/stream'
@@ -255,6 +256,9 @@ function continues(narrator: Narrator, { kind, actor, subject }: Topic): boolean
   if (!hasFollowedKey && isFollowed(before, subject)) return false
   // One action can stop many nodes, such as those of a machine.
   if (columnOf(narration, actor) === undefined) return hasFollowedKey && !narrator.hasUserActed && kind !== 'join'
+  // If the node acts again, its count must include the ranges that it has gained meanwhile.
+  const { whole } = actor === actorOf(narration) ? rangeOf({ subject: narration.subject, actor }, narrator.world) : {}
+  if (whole !== undefined && !equal(whole, narrator.query?.whole)) return false
   return kind !== 'join' || actor !== narration.subject
 }
 

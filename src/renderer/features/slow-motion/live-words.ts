@@ -40,7 +40,9 @@ export function narrate(
     return { caption: [step, narration === null ? '' : outstanding(narration)], isOfMessage: true }
   if (narration !== null) {
     const isWaiting =
-      routeStep !== null && routeStep.route.op !== 'lookup' && awaitsTakeover(narration, routeStep.route)
+      routeStep !== null &&
+      routeStep.route.op !== 'lookup' &&
+      awaitsTakeover({ ...narration, start: narration.viewStart ?? narration.start }, routeStep.route)
     const note = isWaiting ? `The ${routeStep.route.op} waits for a new owner.` : ''
     return { caption: narrationCaption(narration), note, isOfMessage: false }
   }

@@ -107,6 +107,8 @@ export const narration = z.strictObject({
   hasOldCopy: z.boolean(),
   /** The keys, in any range, whose newest write was lost with one of the holders. */
   lostWrites: count,
+  /** Set if the range with the lost keys has been split. The members are those of the part after this id. */
+  viewStart: id.optional(),
   /** Keys that had been lost have come back, as from a disk. */
   wereFound: z.literal(true).optional(),
   /** The keys, in any range, that have been lost since the action and not found again. */
