@@ -136,8 +136,11 @@ export class Truth {
       if (event.cause !== 'collected') this.#drop(key, event.node)
       if (event.cause === 'expired' && !isOlder) key.expiresAt = 0
     } else if (event.type === 'health-changed') {
-      if ((event.sides ?? []).length !== this.sides.length) this.#begin(event.seq, null)
-      this.sides = event.sides ?? []
+      const sides = event.sides ?? []
+      // The sides also vanish when all nodes of one have stopped. The last action on the network is still the partition.
+      const isStillCut = sides.length === 0 && this.cuts.size > 0
+      if (sides.length !== this.sides.length && !isStillCut) this.#begin(event.seq, null)
+      this.sides = sides
     } else if (event.type === 'fault' && event.kind === 'cut')
       this.cuts[event.phase === 'began' ? 'add' : 'delete'](event.fault)
   }
