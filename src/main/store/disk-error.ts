@@ -65,10 +65,10 @@ const GONE = /no such file|ENOENT/i
 
 /**
  * The table that an error names, unless the user can remove its cause. LevelDB reports a truncated table as an I/O error,
- * such as "Invalid argument".
+ * such as "Invalid argument". On Windows it gives no reason.
  */
 export function failedTableOf(error: unknown): string | undefined {
-  const [, table, reason = ''] = /(\d+\.ldb): (.*)/s.exec(messageOf(causeOf(error))) ?? []
+  const [, table, reason = ''] = /(\d+\.ldb)(?:: (.*))?$/s.exec(messageOf(causeOf(error))) ?? []
   return HELD.test(reason) || REMEDIES.some(([words]) => words.test(reason)) ? undefined : table
 }
 

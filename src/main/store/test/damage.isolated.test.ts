@@ -178,6 +178,13 @@ test.each([0, 0.5, 0.99])(
   }
 )
 
+test('a table that Windows fails to read, which gives no reason, is damage', async () => {
+  const { folder, file } = copyOf('table', '.ldb')
+  const cause = Object.assign(new Error(`IO error: ${file}`), { code: 'LEVEL_IO_ERROR' })
+  vi.spyOn(ClassicLevel.prototype, 'open').mockRejectedValueOnce(new Error('Database failed to open', { cause }))
+  await expect(found(folder)).rejects.toMatchObject({ why: 'damaged' })
+})
+
 test('an encrypted folder whose salt was in a cut table starts empty, instead of being refused', async () => {
   const folder = join(parent, 'encrypted')
   const options = { onError: () => undefined, passphrase: 'open sesame' }
