@@ -140,7 +140,9 @@ export function startInView(start: Id, end: Id, world: World): Id {
   return lastBound(start, bounds, end)
 }
 
-function withKeys(before: Narration, placement: Placement, world: World): Narration {
+function withKeys(earlier: Narration, placement: Placement, world: World): Narration {
+  const before = { ...earlier }
+  delete before.viewStart
   if (placement.isIncomplete === true) return { ...before, keys: null, holders: before.members }
   const start = startInView(placement.start, before.subject, world)
   // Lost keys have no holders, and their count must not fall.
