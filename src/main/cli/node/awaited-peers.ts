@@ -4,9 +4,9 @@
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { NodeRef } from '../../../shared/model/types'
-import type { Id } from '../../../shared/ring/ids'
 import type { Recovery } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
+import { FolderMerge } from './folder-merge'
 import { neighboursOf } from './missing-peers'
 
 /** A former peer that is not back this long after the ring's start counts as gone. */
@@ -21,13 +21,15 @@ export class AwaitedPeers {
   #peers: readonly NodeRef[] = []
   /** The ids that have been awaited, so that two nodes cannot keep reminding each other of a peer that is back. */
   readonly #known = new Set<string>()
+  /** The peers that are no longer awaited, at their present addresses. */
+  readonly #returned: NodeRef[] = []
+  /** Null if the node's folder had no records. */
+  readonly #merge: FolderMerge | null
   #untilMs = 0
-  /** Whether a get may miss a record of this node's folder. */
-  #hasUnmerged: boolean
 
   constructor(node: ChordNode, hasRecords: boolean) {
     this.#node = node
-    this.#hasUnmerged = hasRecords
+    this.#merge = hasRecords ? new FolderMerge(node) : null
   }
 
   get peers(): readonly NodeRef[] {
@@ -38,12 +40,18 @@ export class AwaitedPeers {
   get report(): Recovery {
     const awaited = [...this.peers]
     const leftMs = awaited.length === 0 ? 0 : Math.max(0, Math.ceil(this.#untilMs - performance.now()))
-    return { awaited, leftMs, holdsBack: this.#node.state !== 'running' || this.#hasUnmerged }
+    // A node that is still alone has not yet noticed the ring of the node that asks.
+    const isApart = this.#merge !== null && neighboursOf(this.#node).length === 0
+    return { awaited, leftMs, holdsBack: this.#holdsBack || isApart }
+  }
+
+  get #holdsBack(): boolean {
+    return this.#node.state !== 'running' || this.#merge?.isDone === false
   }
 
   /** Call this before the node joins through `contacts`, or starts a ring if there are none. */
   async begin(contacts: readonly NodeRef[], formerPeers: readonly NodeRef[]): Promise<void> {
-    void this.#awaitMerge()
+    void this.#merge?.watch(POLL_MS, GONE_AFTER_MS)
     const reports = await Promise.all(contacts.map((contact) => this.#reportOf(contact).catch(() => undefined)))
     const leftMs = contacts.length === 0 ? GONE_AFTER_MS : Math.max(...reports.map((one) => one?.leftMs ?? 0))
     // A ring that awaits no peer has all its keys: a former peer that is missing from it has handed over or crashed.
@@ -53,19 +61,14 @@ export class AwaitedPeers {
     void this.#poll()
   }
 
-  /**
-   * A record reaches its coordinator as an orphan, or by anti-entropy if this node joins its view first. Under steady
-   * writes some ids always differ, so it is enough that each has agreed once.
-   */
-  async #awaitMerge(): Promise<void> {
-    let pending: ReadonlySet<Id> | null = null
-    while (this.#hasUnmerged && this.#node.state !== 'stopped') {
-      await pause(POLL_MS, null, { ref: false })
-      const ids = this.#node.state === 'running' ? await this.#node.unmergedIds().catch(() => null) : null
-      if (ids === null) continue
-      pending = new Set<Id>(ids.filter((id) => pending?.has(id) ?? true))
-      this.#hasUnmerged = pending.size > 0
-    }
+  /** Awaits a peer that serves a ring of its own, which may take over ranges before it has this node's records. */
+  awaitMergeWith(peer: NodeRef): void {
+    if (this.#merge === null) return
+    if (this.peers.length > 0) return this.#add([peer])
+    this.#peers = []
+    this.#untilMs = performance.now() + GONE_AFTER_MS
+    this.#add([peer])
+    void this.#poll()
   }
 
   #add(peers: readonly NodeRef[]): void {
@@ -79,20 +82,36 @@ export class AwaitedPeers {
   async #poll(): Promise<void> {
     while (this.peers.length > 0 && this.#node.state !== 'stopped') {
       await pause(POLL_MS, null, { ref: false })
-      if (this.#node.isOnRing) await Promise.allSettled(this.peers.map((peer) => this.#check(peer)))
+      if (this.#node.isOnRing) await this.#dropReturned()
     }
   }
 
-  /** Stops awaiting a peer that is on the ring, under its id or at its address, and has handed in its records. */
-  async #check(peer: NodeRef): Promise<void> {
+  async #dropReturned(): Promise<void> {
+    const { peers } = this
+    const found = await Promise.all(peers.map((peer) => this.#findReturned(peer).catch(() => undefined)))
+    const isBack = (peer: NodeRef): boolean => found[peers.indexOf(peer)] !== undefined
+    if (this.#peers.every(isBack) && (await this.#isAnyHeldBack())) return
+    this.#peers = this.#peers.filter((peer) => !isBack(peer))
+    this.#returned.push(...found.filter((one) => one !== undefined))
+  }
+
+  /** The last peer may have started a ring of its own. The merge then replaces views that held the others' records. */
+  async #isAnyHeldBack(): Promise<boolean> {
+    const others = this.#returned.filter(({ id }) => id !== this.#node.self.id)
+    const reports = await Promise.all(others.map((peer) => this.#reportOf(peer).catch(() => undefined)))
+    return this.#holdsBack || reports.some((one) => one?.holdsBack === true)
+  }
+
+  /** The peer, if it is on the ring, under its id or at its address, and has handed in its records. */
+  async #findReturned(peer: NodeRef): Promise<NodeRef | undefined> {
     const node = this.#node
     const { owner } = await node.lookup(peer.id)
     const found = [owner, ...neighboursOf(node)].find(({ id, address }) => id === peer.id || address === peer.address)
-    if (found === undefined) return
-    const report = found.id === node.self.id ? this.report : await this.#reportOf(found)
+    if (found === undefined || found.id === node.self.id) return found
+    const report = await this.#reportOf(found)
     // A folder names only neighbours, and this peer may have handed its keys to one of its own.
     this.#add(report?.awaited ?? [])
-    if (report?.holdsBack !== true) this.#peers = this.#peers.filter((one) => one !== peer)
+    return report?.holdsBack === true ? undefined : found
   }
 
   /** Undefined for a foreign node, and for a node of a lab. */

@@ -173,6 +173,7 @@ export class Rejoin {
     const membership = await membershipOf(caller, ring.id, peer)
     if (membership === 'member') {
       this.#onCalled(peer)
+      if (this.#startedAlone) this.#awaited?.awaitMergeWith(peer)
       this.#node?.mergeWith(peer)
     } else if (membership === 'other-ring' && this.#otherRing === null) {
       this.#otherRing = peer

@@ -27,14 +27,15 @@ function newFolder(): string {
   return path
 }
 
-/** Assembles a node as the command does. With `at`, it has that node's id, and its address unless it has a folder. */
+/** Assembles a node as the command does. With `at`, it has that node's id, and its address if `isFixed`. */
 async function assemble({
   through,
   at,
   path,
-  replicas
-}: { through?: NodeRef; at?: NodeRef; path?: string; replicas?: number } = {}) {
-  const port = at === undefined || path !== undefined ? 0 : Number(at.address.split(':')[1])
+  replicas,
+  isFixed = path === undefined
+}: { through?: NodeRef; at?: NodeRef; path?: string; replicas?: number; isFixed?: boolean } = {}) {
+  const port = at === undefined || !isFixed ? 0 : Number(at.address.split(':')[1])
   const server = await RingServer.bind({ space: SPACE_160, port })
   const self = { id: at?.id ?? hashId(SPACE_160, server.address), address: server.address }
   const saved = path === undefined ? null : { ...(await openOrRecover(path, self.id, { onError: expect.fail })), path }
@@ -44,7 +45,7 @@ async function assemble({
     join: through === undefined ? [] : [through.address],
     torusToken: undefined,
     saved,
-    fixedAddress: path === undefined ? self.address : undefined,
+    fixedAddress: isFixed ? self.address : undefined,
     parent: undefined,
     messages: new RestartMessages({}, {}),
     log: (message) => log.push(message)
@@ -266,4 +267,35 @@ test('no key reads as not found while only a new member of its view has it', asy
   await expect.poll(read, { interval: 10 }).toEqual(['saved'])
   expect([...answers]).not.toContain('not found')
   for (const node of [again, returned]) await expect.poll(() => answerOf(node, 'never written')).toBe('not found')
+})
+
+test.each([1, 3])('no key reads as not found while two restarted rings merge, with %i replicas', async (replicas) => {
+  const folders = [newFolder(), newFolder()].map((path) => ({ path, replicas }))
+  const first = await started(folders[0])
+  const second = await started({ ...folders[1], through: first })
+  await first.stop()
+  const keys = [first.address, second.address]
+  const client = new RingClient(second.address)
+  for (const key of keys) await client.put(key, Buffer.from('saved'))
+  client.close()
+  await second.stop()
+
+  // Many records take this long to reach their coordinators.
+  const { differing } = AntiEntropy.prototype
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(AntiEntropy.prototype, 'differing').mockImplementation(async function (this: AntiEntropy, ...args) {
+    await pause(400)
+    return differing.apply(this, args)
+  })
+  const nodes = await Promise.all([first, second].map((at, i) => assemble({ ...folders[i], at, isFixed: true })))
+  await Promise.all(nodes.map((node) => node.start()))
+  expect(nodes.map((node) => node.hasJoined())).toEqual([false, false])
+  const answers = new Set<string>()
+  const misses = async (): Promise<string[]> => {
+    const before = await Promise.all(nodes.map((node) => answerOf(node, 'never written')))
+    for (const node of nodes) for (const key of keys) answers.add(await answerOf(node, key))
+    return before
+  }
+  await expect.poll(misses, { interval: 10 }).toEqual(['not found', 'not found'])
+  expect([...answers]).not.toContain('not found')
 })
