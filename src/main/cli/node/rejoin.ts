@@ -47,6 +47,7 @@ export class Rejoin {
   #former: readonly NodeRef[]
   /** Whether the node started a ring of one, instead of joining. */
   #startedAlone = false
+  #hasHadNeighbours = false
   /** Whether the folder names no peers, and its node seems to have left a ring. */
   #hasLeftUnknownRing = false
   /** A node of another ring that expects one of its own at this node's address. */
@@ -134,7 +135,10 @@ export class Rejoin {
     if (node === null) return
     const neighbours = neighboursOf(node)
     this.#former = this.#former.filter(({ id }) => isSkipped(node, id))
-    if (neighbours.length > 0) this.#hasLeftUnknownRing = false
+    if (neighbours.length > 0) {
+      this.#hasHadNeighbours = true
+      this.#hasLeftUnknownRing = false
+    }
     if (!this.#hasLeftUnknownRing) this.#options.store?.savePeers(neighbours.length > 0 ? neighbours : this.#former)
     this.#missing.seek(this.#sought)
   }
@@ -170,10 +174,12 @@ export class Rejoin {
   /** A hello can claim any address, so this asks the node at that address which ring it is on. */
   async #check(peer: NodeRef): Promise<void> {
     const { caller, ring, messages, log } = this.#options
+    // Peers also call a node that was only paused or cut off, and whose ring has had its records since the restart.
+    const isRestarting = !this.#hasHadNeighbours || this.whyIncomplete !== undefined
     const membership = await membershipOf(caller, ring.id, peer)
     if (membership === 'member') {
       this.#onCalled(peer)
-      if (this.#startedAlone) this.#awaited?.awaitMergeWith(peer)
+      if (this.#startedAlone && isRestarting) this.#awaited?.awaitMergeWith(peer)
       this.#node?.mergeWith(peer)
     } else if (membership === 'other-ring' && this.#otherRing === null) {
       this.#otherRing = peer

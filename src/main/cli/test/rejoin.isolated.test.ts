@@ -7,6 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
+import { ChordNode } from '../../chord/node'
 import { AntiEntropy } from '../../chord/replication/anti-entropy'
 import { Orphans } from '../../chord/replication/orphans'
 import { RingClient } from '../../rpc/client/client'
@@ -298,4 +299,24 @@ test.each([1, 3])('no key reads as not found while two restarted rings merge, wi
   }
   await expect.poll(misses, { interval: 10 }).toEqual(['not found', 'not found'])
   expect([...answers]).not.toContain('not found')
+})
+
+test('a restarted first node does not await a peer that only lost sight of it later', async () => {
+  const path = newFolder()
+  const first = await started({ path })
+  const client = new RingClient(first.address)
+  await client.put('key', Buffer.from('saved'))
+  client.close()
+  await first.stop()
+  const again = await started({ path, at: first, isFixed: true })
+  const { id, address } = await started({ through: again })
+  await expect.poll(again.savedPeers).toHaveLength(1)
+
+  const warnings: (string | undefined)[] = []
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(ChordNode.prototype, 'mergeWith').mockImplementation(() => void warnings.push(again.warning()))
+  // The others call like this after the node was paused.
+  again.ring.onSought?.({ id, address })
+  await expect.poll(() => warnings.length).toBeGreaterThan(0)
+  expect(warnings[0]).toBeUndefined()
 })
