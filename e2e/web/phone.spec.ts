@@ -93,7 +93,27 @@ for (const [width, height] of [
   [390, 844],
   [844, 390],
   [820, 1180]
-] as const)
+] as const) {
+  test(`Replay stays under the finger while the caption changes, at ${width} × ${height}`, async ({ page }) => {
+    await page.setViewportSize({ width, height })
+    await page.goto(WEB_URL)
+    const caption = page.getByTestId('caption')
+    await expect(caption).toContainText('200 keys were stored')
+    await tapNode(page, page, '[data-node]')
+    await button(page, 'Crash').tap()
+    await button(page, 'Skip').tap()
+    await expect(page.getByTestId('health')).toContainText('15 nodes · ideal')
+    await expect(button(page, 'Replay step by step')).toBeVisible()
+    // The shorter captions of a repair last only a few frames, so the test writes them itself.
+    const edges = await caption.evaluate((element) =>
+      ['', 'word '.repeat(12)].map((text) => {
+        element.querySelector('p')!.textContent = text
+        return element.querySelector('.replay')!.getBoundingClientRect().x
+      })
+    )
+    expect(edges[0]).toBe(edges[1])
+  })
+
   test(`a crash is followed, and the ring is pinched, at ${width} × ${height}`, async ({ page }) => {
     await page.setViewportSize({ width, height })
     await page.goto(WEB_URL)
@@ -129,6 +149,7 @@ for (const [width, height] of [
     await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] })
     await expect.poll(spread).toBeGreaterThan(1.2 * before)
   })
+}
 
 test('a translated page stays up to date, and its ids stay as they are', async ({ page }) => {
   const errors: Error[] = []
