@@ -18,7 +18,7 @@ export const scratch = mkdtempSync(join(tmpdir(), 'torus-programs-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 /** Whether to skip the tests that need a tool. In CI they fail instead. */
-export const lacks = (tool: 'python3' | 'go'): boolean =>
+export const lacks = (tool: 'python3' | 'go' | 'make'): boolean =>
   process.platform === 'win32' || (!process.env['CI'] && spawnSync(tool, ['help']).error !== undefined)
 
 /** Writes a file below `scratch`, and returns its folder. */

@@ -1,5 +1,5 @@
 /** Makes the working copy of a submission: unpacks it, finds its program, and repairs the line endings of its scripts. */
-import { type Dirent, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
@@ -127,11 +127,13 @@ function addAlias(path: string, alias: string): void {
  * it changed a shell script; in other languages, the change makes no difference to the program.
  */
 function repairScript(path: string): boolean {
-  if (statSync(path).size > MAX_SCRIPT_BYTES) return false
+  const { size, atime, mtime } = statSync(path)
+  if (size > MAX_SCRIPT_BYTES) return false
   const text = readFileSync(path, 'latin1')
   const repaired = text.replace(/^\u00ef\u00bb\u00bf/, '').replaceAll(text.includes('\n') ? '\r\n' : '\r', '\n')
   const isShell = /\.(ba)?sh$/i.test(path) || SHELL_LINE.test(repaired)
   if (repaired === text || text.includes('\0') || !(isShell || repaired.startsWith('#!'))) return false
   writeFileSync(path, repaired, 'latin1')
+  utimesSync(path, atime, mtime)
   return isShell
 }

@@ -1,5 +1,5 @@
 /** Copies a submission into a working folder and unpacks its archives. It creates only files and folders, never links. */
-import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -85,7 +85,13 @@ export class Unpacker {
       await this.#attempt(parts, entry.kind !== 'folder', async () => {
         if (entry.kind === 'refused') throw new Error(entry.reason)
         if (entry.path !== undefined && leavesFolder(entry.path)) throw new Error('it is a link that leaves its folder')
-        if (entry.kind === 'file') return this.#addFile(parts, entry.bytes, readEntry(entry), depth)
+        if (entry.kind === 'file') {
+          await this.#addFile(parts, entry.bytes, readEntry(entry), depth)
+          // `make` compares times. Those in an archive are not restored, because its binaries may be for another system.
+          if (typeof entry.source !== 'string') return
+          const { atime, mtime } = statSync(entry.source)
+          return utimesSync(this.#pathOf(parts), atime, mtime)
+        }
         mkdirSync(this.#pathOf(parts), { recursive: true })
         await this.add(listFolder(entry), parts, depth)
       })
