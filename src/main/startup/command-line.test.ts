@@ -92,10 +92,9 @@ describe('command line of the installed program', () => {
     expect(() => read('--nodes=3', '--nodes=4')).toThrow(new OptionError('option given twice: --nodes'))
   })
 
-  test('takes --places as the old name of --vnodes', () => {
+  test('takes --vnodes, and not its former name', () => {
     expect(read('--vnodes', '4')).toMatchObject({ ring: { virtualNodes: 4 } })
-    expect(read('--places=4')).toEqual(read('--vnodes', '4'))
-    expect(() => read('--vnodes=4', '--places=4')).toThrow(new OptionError('option given twice: --places'))
+    expect(() => read('--places=4')).toThrow(new OptionError('unknown option: --places'))
   })
 
   test('takes one value for each use of a repeatable option', () => {

@@ -30,7 +30,7 @@ const RING = {
   optional: valued('NAMES', 'with --program, optional levels to play after each save, separated by commas'),
   nodes: valued('N', 'nodes to start with; 0 for an empty lab (default: 16, at most half the ids)'),
   bits: valued('N', 'width of ids, 3 to 160 (default: that of the saved ring, else 160)'),
-  vnodes: valued('N', 'virtual nodes per machine; --nodes then counts machines (default: 1)', { alias: 'places' }),
+  vnodes: valued('N', 'virtual nodes per machine; --nodes then counts machines (default: 1)'),
   'sample-keys': valued('N', 'sample keys to start with (default: 200)'),
   replicas: valued('N', 'copies of each record; with 1, Torus nodes and custom nodes can join (default: 3)'),
   threads: valued('N', 'threads that run the nodes (default: from the settings)'),

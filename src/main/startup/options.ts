@@ -24,8 +24,6 @@ export interface Option {
   /** Placeholder for the value in the help. */
   readonly value?: string
   readonly short?: string
-  /** A former name, which works but is left out of help and completion. */
-  readonly alias?: string
   readonly default?: string | boolean
   readonly choices?: readonly string[]
   readonly required?: boolean
@@ -119,34 +117,31 @@ function rephrase(text: string, { options = {}, arguments: operands }: Partial<C
 function addOptions(command: Command, { options = {} }: Partial<CommandSpec>, args: readonly string[]) {
   const values: Record<string, string | string[] | boolean> = {}
   const given = new Set<string>()
-  for (const [key, option] of Object.entries(options)) {
-    const { type, short, value = 'VALUE', description = '', alias, multiple, variadic, choices } = option
-    if (option.default !== undefined) values[key] = option.default
+  for (const [name, option] of Object.entries(options)) {
+    const { type, short, value = 'VALUE', description = '', multiple, variadic, choices } = option
+    if (option.default !== undefined) values[name] = option.default
     const help = [
       description,
       choices === undefined ? '' : `: ${choices.join(', ')}`,
       typeof option.default === 'string' ? ` (default: ${option.default})` : ''
     ].join('')
-    for (const name of alias === undefined ? [key] : [key, alias]) {
-      const operand = type === 'string' ? ` <${value}${variadic ? '...' : ''}>` : ''
-      const flags = `${short === undefined ? '' : `-${short}, `}--${name}${operand}`
-      const isHidden = option.hidden === true || name === alias
-      command.addOption(
-        new CommanderOption(flags, help).hideHelp(isHidden).makeOptionMandatory(option.required === true)
-      )
-      command.on(`option:${name}`, (text?: string) => {
-        // A negative number is a value, so that the range check can name it.
-        const isOption = /^-[^\d]/.test(text ?? '') && !args.includes(`--${name}=${text}`)
-        if (text === '') throw new OptionError(`--${name} is missing its value`)
-        if (isOption)
-          throw new OptionError(`--${name} is missing its value (write --${name}=${text} if that is its value)`)
-        if (multiple || variadic) return void (values[key] = [...((values[key] ?? []) as string[]), text as string])
-        // Commander would silently take the last value.
-        if (given.has(key)) throw new OptionError(`option given twice: --${name}`)
-        given.add(key)
-        values[key] = text === undefined ? true : choices === undefined ? text : oneOf(name, text, choices)
-      })
-    }
+    const operand = type === 'string' ? ` <${value}${variadic ? '...' : ''}>` : ''
+    const flags = `${short === undefined ? '' : `-${short}, `}--${name}${operand}`
+    command.addOption(
+      new CommanderOption(flags, help).hideHelp(option.hidden === true).makeOptionMandatory(option.required === true)
+    )
+    command.on(`option:${name}`, (text?: string) => {
+      // A negative number is a value, so that the range check can name it.
+      const isOption = /^-[^\d]/.test(text ?? '') && !args.includes(`--${name}=${text}`)
+      if (text === '') throw new OptionError(`--${name} is missing its value`)
+      if (isOption)
+        throw new OptionError(`--${name} is missing its value (write --${name}=${text} if that is its value)`)
+      if (multiple || variadic) return void (values[name] = [...((values[name] ?? []) as string[]), text as string])
+      // Commander would silently take the last value.
+      if (given.has(name)) throw new OptionError(`option given twice: --${name}`)
+      given.add(name)
+      values[name] = text === undefined ? true : choices === undefined ? text : oneOf(name, text, choices)
+    })
   }
   return values
 }

@@ -7,9 +7,7 @@ export const SIM_OPTIONS = {
   seeds: valued('N', 'number of seeds to run (default: 100)'),
   'first-seed': valued('N', 'seed to start with (default: 1)'),
   replicas: valued('N', 'copies of each record: 1 to 8, or "drawn" to let each seed choose (default: 1)'),
-  vnodes: valued('N', 'virtual nodes per machine, which crash and leave together: 1 to 8, or "drawn" (default: 1)', {
-    alias: 'places'
-  }),
+  vnodes: valued('N', 'virtual nodes per machine, which crash and leave together: 1 to 8, or "drawn" (default: 1)'),
   clients: valued(
     'KIND',
     'busy (many clients on few keys), usual (few clients, larger rings) or drawn (default: busy)'

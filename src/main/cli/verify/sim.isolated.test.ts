@@ -23,7 +23,7 @@ test.each([
   [['--save', 'x.json'], '--save needs --seed: x.json'],
   [['--replay', 'x.json', '--seed', '3'], '--replay cannot be combined with options that choose a run: x.json'],
   [['--seeds', '5', '--min-seeds', '6'], '--min-seeds is not a whole number from 0 to 5: 6'],
-  [['--vnodes', '2', '--places', '2'], 'option given twice: --places'],
+  [['--places', '2'], 'unknown option: --places'],
   [['--mutant', 'pad-self'], 'unknown option: --mutant']
 ])('a bad option is named: %j', async (argv, message) => {
   const { code, out, err } = await run(...argv)
