@@ -137,6 +137,8 @@ test('of two uploads to Canvas, a later starter does not replace the program', a
 
 test('a folder that is graded in place reports other programs, and needs a copy to replace a starter', async () => {
   const inPlace = (files: Files) => inspect(folderOf(files), { command: 'python3 node.py' })
-  expect(await inPlace({ 'node.py': node('A'), 'x/v2.py': node('B') })).toMatchObject({ unused: ['x/v2.py'] })
+  expect(await inPlace({ 'node.py': node('A'), 'x/v2.py': node('B') })).toMatchObject({
+    program: { unused: ['x/v2.py'] }
+  })
   expect(await inPlace({ 'node.py': STARTER, 'x/node.py': node('B') })).toBeNull()
 })

@@ -111,15 +111,16 @@ describe.skipIf(lacks('python3'))('a class', () => {
     expect(read('several/ada_1/index.html')).toContain('Graded file: <code>a.zip/solution/my-chord/node.py</code>')
   })
 
-  test("under an older Python than the editor's names both versions if a file does not compile, but not if a module is missing", async () => {
+  test("under an older Python than the editor's names both versions for newer syntax, but not for a missing module or colon", async () => {
     const python = join(
       folderWith('old', 'python3', '#!/bin/sh\n[ "$1" = --version ] && exec echo Python 3.9.6\nexec python3 "$@"\n'),
       'python3'
     )
     folderWith('syntax/ada', 'node.py', `${NODE}\nlog(f"{"")\n`)
     folderWith('syntax/bob', 'node.py', NODE.replace('def put(src, body):\n', '$&    import late\n'))
-    folderWith('syntax/bob', 'late.py', 'def f(:\n')
+    folderWith('syntax/bob', 'late.py', 'def f[T](:\n')
     folderWith('syntax/cy', 'node.py', `import no_such_package\n${NODE}`)
+    folderWith('syntax/di', 'node.py', `${NODE}\ndef f()\n    pass\n`)
     await shell(
       `torus-lab grade syntax/* --program "${python} node.py" --no-isolate --out versions --levels store.jsonc`
     ).ended
@@ -129,6 +130,10 @@ describe.skipIf(lacks('python3'))('a class', () => {
       {
         status: 'needs attention',
         remarks: expect.stringMatching(/^The program did not start\. On `init`.*no_such_package/)
+      },
+      {
+        status: 'needs attention',
+        remarks: expect.stringMatching(/^The program did not start\. On `init`.*SyntaxError/)
       }
     ])
   })

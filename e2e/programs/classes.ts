@@ -48,10 +48,11 @@ export async function prepareClass(path: string, recipes = defaultRecipes()) {
   const reader = new ClassReader(fresh(), programFiles, listArchive)
   const items = await reader.flatten(await reader.open(diskEntry(path)), true)
   return Promise.all(
-    submissionsOf(layoutOf(items, programFiles)).map(async ({ name, student, entries }) => {
+    submissionsOf(layoutOf(items, programFiles)).map(async (submission) => {
+      const { name, student } = submission
       const root = join(fresh(), 'files')
       // As in a thread, which receives copies.
-      const prepared = await prepare(root, structuredClone(entries), structuredClone(recipes))
+      const prepared = await prepare(root, structuredClone(submission), structuredClone(recipes))
       const { program } = prepared
       const text =
         typeof program === 'string' ? program : readFileSync(join(program.folder, filesOf(program)[0]!), 'utf8')

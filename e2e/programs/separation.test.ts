@@ -4,8 +4,9 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, 
 import { rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
+import { ELECTRON_ON_WINDOWS } from '../../src/main/cli/test/imitations'
 import { zip } from './classes'
-import { folderWith, lacks, reference, scratch, shell } from './testing'
+import { folderWith, lacks, reference, ROOT, scratch, shell } from './testing'
 
 const LEVEL = JSON.stringify({ name: 'Store', nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }] })
 const LEVELS = `--levels "${join(folderWith('.', 'store.jsonc', LEVEL), 'store.jsonc')}"`
@@ -76,13 +77,19 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
 
   // `script` of util-linux provides the terminal.
   test.skipIf(process.platform !== 'linux' || spawnSync('script', ['-V']).status !== 0).each([
-    ['y\n', 0],
-    ['\n', 2],
-    ['\u0004', 2],
-    ['\u0003', 130]
-  ])('on a terminal, ask once, and the answer %j gives the exit code %i', async (answer, code) => {
+    ['y\n', 0, 'Node'],
+    ['\n', 2, 'Node'],
+    ['\u0004', 2, 'Node'],
+    ['\u0003', 130, 'Node'],
+    ['y\n', 0, 'the Windows app'],
+    ['\n', 2, 'the Windows app']
+  ])('on a terminal, ask once, and the answer %j gives the exit code %i in %s', async (answer, code, runtime) => {
     for (const name of ['ada', 'bob']) addStudent(`asked/${name}`)
-    const command = `exec torus-lab grade asked/* --out asked-${code} ${LEVELS}`
+    const preload = join(folderWith('.', 'windows.cjs', ELECTRON_ON_WINDOWS), 'windows.cjs')
+    const program =
+      runtime === 'Node' ? 'torus-lab' : `"${process.execPath}" -r ${preload} "${ROOT}/out/main/cli.cjs" --`
+    rmSync(join(scratch, `asked-${code}`), { recursive: true, force: true })
+    const command = `exec ${program} grade asked/* --out asked-${code} ${LEVELS}`
     const child = spawn('script', ['-qec', command, '/dev/null'], { cwd: scratch })
     let output = ''
     child.stdout.setEncoding('utf8').on('data', (text) => (output += text))
@@ -101,7 +108,8 @@ describe.skipIf(lacks('python3'))("the teacher's variables", () => {
 
   test("reach a build, a program and the probe of Python's version only if a toolchain or --env names them", async () => {
     folderWith('variables/ada', 'build.sh', dump('build.env'))
-    folderWith('variables/ada', 'python3', `[ "$1" = --version ] && ${dump('probe.env')} || ${dump('run.env')}; exit 1`)
+    const script = `[ "$1" = --version ] && ${dump('probe.env')} || ${dump('run.env')}; python3 -c 'from os import newer'`
+    folderWith('variables/ada', 'python3', script)
     await grade('variables/ada --build "sh build.sh" --program ./python3 --env COURSE --out variables-out', VARIABLES)
     for (const file of ['build.env', 'run.env', 'probe.env']) {
       expect(read(file).split('\n')).toEqual(expect.arrayContaining(['COURSE=cs425', 'GOCACHE=/cache']))

@@ -160,7 +160,7 @@ describe('a thread', () => {
   function run(script: string, signal = new AbortController().signal, ms = 60_000): Promise<unknown> {
     const entry = join(fresh(), 'worker.cjs')
     writeFileSync(entry, script)
-    return threadRunner(entry, signal, ms)('prepare', '', [], [])
+    return threadRunner(entry, signal, ms)('inspect', '', { command: '' })
   }
 
   test.each([
@@ -187,7 +187,7 @@ test("shows names in backticks as code, except in a program's own output", () =>
 describe('unpacking', () => {
   async function unpack(folder: string, limits = UNPACK_LIMITS) {
     const outer = fresh()
-    const unpacker = new Unpacker(join(outer, 'files'), limits)
+    const unpacker = new Unpacker(join(outer, 'files'), [], limits)
     const entry = diskEntry(folder)
     await unpacker.add(entry.kind === 'folder' ? listFolder(entry) : [])
     expect(readdirSync(outer)).toEqual(['files'])

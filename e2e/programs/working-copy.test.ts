@@ -1,13 +1,16 @@
 /** The working copy of a folder on the disk behaves as the folder itself does. */
-import { statSync, utimesSync } from 'node:fs'
+import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
+import { statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { folderOf, prepareClass, tgz } from './classes'
-import { folderWith, lacks, reference, shell } from './testing'
+import { Users } from '../../src/main/programs/grading/isolation'
+import { folderOf, fresh, prepareClass, tgz, zip } from './classes'
+import { folderWith, lacks, reference, ROOT, scratch, shell } from './testing'
 
 const LEVEL = JSON.stringify({ name: 'Store', nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }] })
 const LEVELS = `--levels "${join(folderWith('.', 'store.jsonc', LEVEL), 'store.jsonc')}"`
 const NODE = reference('recursive.py')
+const IS_ROOT = process.platform === 'linux' && process.getuid?.() === 0
 const LONG_AGO = new Date('2020-01-01')
 
 const grade = (args: string) => shell(`torus-lab grade ${args} ${LEVELS}`).ended
@@ -41,4 +44,111 @@ test('a repaired script keeps its time, and a file of an archive gets a new one'
   expect(ada!.text).toBe('true\n')
   expect(statSync(join(ada!.root, 'run.sh')).mtime).toEqual(LONG_AGO)
   expect(statSync(join(bob!.root, 'bob.tgz.unpacked/run.sh')).mtime.getFullYear()).toBeGreaterThan(2020)
+})
+
+describe.skipIf(process.platform === 'win32')('links', () => {
+  const SCRIPT = 'echo outside\r\n'
+
+  test('of a copy lead only into the copy, and no repair changes a file outside it', async () => {
+    const folder = folderOf({ 'ada/node.py': 'A', 'ada/lib/x': '', 'bob/node.py': 'B', 'bob/run.sh': SCRIPT })
+    const inside = { absolute: join(folder, 'ada/lib'), back: '../ada/lib', top: '.', 'lib/up': '..', plain: 'lib/x' }
+    const outside = {
+      'other.sh': '../bob/run.sh',
+      chain: 'other.sh',
+      climb: 'top/../bob',
+      parent: '..',
+      gone: '../none'
+    }
+    for (const [name, target] of Object.entries({ ...inside, ...outside }))
+      symlinkSync(target, join(folder, 'ada', name))
+    const [{ root, remarks, mayLackCode } = expect.unreachable()] = await prepareClass(folder)
+    expect(readdirSync(root).sort()).toEqual(['absolute', 'back', 'lib', 'node.py', 'plain', 'top'])
+    const targets = Object.keys(inside).map((name) => realpathSync(join(root, name)))
+    expect(targets).toEqual(['lib', 'lib', '', '', 'lib/x'].map((name) => join(realpathSync(root), name)))
+    expect([remarks, mayLackCode, readFileSync(join(folder, 'bob/run.sh'), 'utf8')]).toEqual([[], false, SCRIPT])
+  })
+
+  test('are replaced, and not written through, by a program of another name', async () => {
+    const starter = readFileSync(join(ROOT, 'resources/starters/node.py'), 'utf8')
+    const folder = folderOf({ 'ada/given/start.py': starter, 'ada/mine.py': NODE, 'bob/node.py': '' })
+    symlinkSync('given/start.py', join(folder, 'ada/node.py'))
+    const [ada] = await prepareClass(folder)
+    expect([ada!.text, readFileSync(join(ada!.root, 'given/start.py'), 'utf8')]).toEqual([NODE, starter])
+  })
+
+  test.skipIf(!IS_ROOT)("do not pass their targets to a submission's user", () => {
+    const [work, outside] = [fresh(), folderOf({ file: '' })]
+    symlinkSync(join(outside, 'file'), join(work, 'file'))
+    symlinkSync(outside, join(work, 'folder'))
+    const uid = new Users().take(work)
+    const paths = [join(work, 'file'), outside, join(outside, 'file')]
+    expect(paths.map((path) => lstatSync(path).uid)).toEqual([uid, 0, 0])
+  })
+
+  // The other users cannot reach a Python in root's home folder.
+  test.skipIf(!IS_ROOT || !existsSync('/usr/bin/python3'))(
+    'leave their targets with the same owner, mode and content under --isolate',
+    async () => {
+      const target = join(folderWith('private', 'target.sh', SCRIPT), 'target.sh')
+      chmodSync(target, 0o644)
+      for (const name of ['linked/ada', 'linked/bob']) {
+        folderWith(name, 'run.sh', 'echo x >> out.sh; echo x >> own\r\nexec /usr/bin/python3 node.py\r\n')
+        const folder = folderWith(name, 'node.py', NODE)
+        writeFileSync(join(folder, 'log'), '')
+        symlinkSync(target, join(folder, 'out.sh'))
+        symlinkSync(join(folder, 'log'), join(folder, 'own'))
+      }
+      expect((await grade('linked/* --isolate --out linked-out')).output.match(/: 1 of 1$/gm)).toHaveLength(2)
+      const stateOf = (path: string) => [statSync(path).uid, statSync(path).mode & 0o100, readFileSync(path, 'utf8')]
+      expect([target, join(scratch, 'linked/ada/log')].map(stateOf)).toEqual([
+        [0, 0, SCRIPT],
+        [0, 0, '']
+      ])
+    }
+  )
+})
+
+test.skipIf(process.platform === 'win32')('a copy can be changed, and only its scripts become executable', async () => {
+  const folder = folderOf({ 'ada/node.py': '', 'ada/bin/go': '#!/bin/sh\r\n', 'ada/data': '', 'bob/node.py': '' })
+  for (const file of ['bin/go', 'data']) chmodSync(join(folder, 'ada', file), 0o444)
+  const [ada] = await prepareClass(folder)
+  expect(['bin/go', 'data'].map((file) => statSync(join(ada!.root, file)).mode & 0o777)).toEqual([0o744, 0o644])
+})
+
+test('a virtual environment of any name is not copied', async () => {
+  const [ada] = await prepareClass(folderOf({ 'ada/node.py': '', 'ada/env/pyvenv.cfg': '', 'bob/node.py': '' }))
+  expect(readdirSync(ada!.root)).toEqual(['node.py'])
+})
+
+describe.skipIf(lacks('python3'))('a program', () => {
+  test.each([
+    ['alone', 'packed/ada'],
+    ['in a class', 'packed/* --no-isolate']
+  ])('in an archive beside the starter is graded %s', async (_, args) => {
+    for (const name of ['packed/ada', 'packed/bob']) {
+      const folder = folderWith(name, 'node.py', readFileSync(join(ROOT, 'resources/starters/node.py'), 'utf8'))
+      writeFileSync(join(folder, 'mine.zip'), zip({ 'node.py': NODE }))
+    }
+    expect((await grade(`${args} --program "python3 node.py" --out packed-out`)).output).toContain('ada: 1 of 1')
+  })
+
+  test("that is its folder's only package runs from the top with --class", async () => {
+    for (const name of ['ada', 'bob']) folderWith(`package/${name}/chord`, '__main__.py', NODE)
+    const { output } = await grade('--class package --program "python3 -m chord" --no-isolate --out package-out')
+    expect(output.match(/: 1 of 1$/gm)).toHaveLength(2)
+  })
+
+  test("imports shared ES modules and packages with the manual's command", async () => {
+    const course = join(scratch, 'course')
+    const source = `import '../shared/rpc.mjs'\nimport 'helper'\n${reference('recursive.mjs').replace(/^#!.*/, '')}`
+    for (const name of ['ada', 'bob']) folderWith(`course/submissions/${name}`, 'node.mjs', source)
+    folderWith('course/node_modules/helper', 'index.js', '')
+    mkdirSync(join(course, 'shared'))
+    writeFileSync(join(course, 'shared/rpc.mjs'), '')
+    const [command] = /^torus-lab grade .*node_modules.*$/m.exec(
+      readFileSync(join(ROOT, 'docs/teach/grading.md'), 'utf8')
+    )!
+    const { output } = await shell(`${command} --no-isolate ${LEVELS}`, course).ended
+    expect(output.match(/: 1 of 1$/gm)).toHaveLength(2)
+  })
 })

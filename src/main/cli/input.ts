@@ -2,6 +2,7 @@
 import { createReadStream, fstatSync } from 'node:fs'
 import { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
+import { isatty, ReadStream } from 'node:tty'
 
 const isStdinReplaced = (): boolean => process.platform === 'win32' && process.versions['electron'] !== undefined
 
@@ -14,10 +15,10 @@ export function standardInput(): Readable {
 
 function openDescriptor(): Readable {
   try {
-    // A file stream would block a thread for as long as the pipe stays open.
-    return new Socket({ fd: 0, readable: true, writable: false })
+    // A file stream would block a thread, and with it the exit, for as long as the terminal or pipe stays open.
+    return isatty(0) ? new ReadStream(0) : new Socket({ fd: 0, readable: true, writable: false })
   } catch {
-    // The descriptor is not a pipe.
+    // The descriptor is neither.
     return createReadStream('', { fd: 0 })
   }
 }

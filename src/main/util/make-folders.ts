@@ -18,7 +18,7 @@ export function makeFolders(folder: string, mode?: number): void {
   }
 }
 
-/** Like `makeFolders`, but only the user can enter a new folder. A folder that exists keeps its mode. */
+/** Like `makeFolders`, but outside Windows only the user can enter a new folder. One that exists keeps its mode. */
 export function makePrivateFolders(folder: string): void {
   makeFolders(folder, 0o700)
 }

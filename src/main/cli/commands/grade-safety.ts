@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline'
 import { isOpenToAll } from '../../programs/grading/isolation'
 import { fileList } from '../../programs/grading/locate'
 import { OptionError } from '../../startup/options'
+import { isInputRedirected, standardInput } from '../input'
 
 const RECIPE = '"Use a container" in docs/teach/grading.md'
 
@@ -31,7 +32,7 @@ function checkOriginalsHidden(originals: readonly string[], classPath: string | 
 
 /** Asks on a terminal. Throws OptionError without one, and for any answer but yes. */
 async function requireConsent(submissions: number, signal: AbortSignal): Promise<void> {
-  if (process.stdin.isTTY === true && process.stderr.isTTY === true) {
+  if (!isInputRedirected() && process.stderr.isTTY === true) {
     process.stderr.write(
       `These ${submissions} submissions would run with your rights. Each could read, change or send your files, the grades and the other submissions.
 To prevent that, see ${RECIPE}. --no-isolate skips this question.
@@ -46,7 +47,7 @@ Run them without isolation? [y/N] `
 
 /** Empty if the input ends, or `signal` aborts. The terminal itself edits the line and handles Ctrl+C. */
 async function readLine(signal: AbortSignal): Promise<string> {
-  const lines = createInterface({ input: process.stdin, signal })
+  const lines = createInterface({ input: standardInput(), signal })
   const line = await new Promise<string | null>((resolve) =>
     lines.once('line', resolve).once('close', () => resolve(null))
   )

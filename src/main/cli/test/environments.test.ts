@@ -5,12 +5,8 @@ import { closeSync, copyFileSync, openSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { buildCli } from './built-cli'
+import { ELECTRON_ON_WINDOWS } from './imitations'
 
-const ELECTRON_ON_WINDOWS = `
-const stdin = require('node:stream').Readable.from([])
-Object.defineProperty(process, 'stdin', { get: () => stdin })
-Object.defineProperty(process, 'platform', { value: 'win32' })
-process.versions.electron = '45.0.0'`
 const NO_HOME = `
 delete process.env.HOME
 delete process.env.XDG_CONFIG_HOME

@@ -11,7 +11,7 @@ import { killTree } from '../process-tree'
 import { reasonOf } from './entries'
 import { type Graded, publicResult, withoutPaths } from './graded'
 import type { Users } from './isolation'
-import { CannotRun, fileList, filesOf, type Located, type Recipe } from './locate'
+import { CannotRun, fileList, isReady, type Located, type Recipe } from './locate'
 import type { Prepared } from './prepare'
 import { isCompileError, mayNeedNewerPython, olderPythonNote } from './python-version'
 import type { Submission } from './submissions'
@@ -88,7 +88,7 @@ export class Grader {
       if (program.build !== undefined) await this.#build({ ...program, command: program.build }, rights, env)
       await this.#play(program, uid, env)
       const failure = this.#startFailure() ?? this.#compileError()
-      if (failure !== undefined && mayNeedNewerPython(failure))
+      if (failure?.rule === 'exit' && mayNeedNewerPython(failure.step?.stderr ?? ''))
         this.#pythonNote = await olderPythonNote(program, rights)
     } catch (cause) {
       error = withoutPaths(cause instanceof CannotRun ? cause.message : `Grading failed: ${reasonOf(cause)}.`)
@@ -99,22 +99,19 @@ export class Grader {
     return this.#finish(error)
   }
 
-  /** A single submission's folder that is ready to run is used where it is, so that the command can refer to files around it. */
+  /** A single named folder that is ready to run is used where it is, so that the command can refer to files around it. */
   async #prepare(root: string): Promise<Located> {
-    const { folder, isAlone, entries } = this.#submission
+    const { folder, isNamed, isAlone, entries } = this.#submission
     const { recipes, users, inThread } = this.#plan
     const [recipe, other] = recipes
     this.#files = entries.map(({ name, kind }) => (kind === 'folder' ? `${name}/` : name))
+    const mayRunInPlace = isNamed && users === null
     const runsAsItIs =
-      folder !== null && users === null && recipe !== undefined && other === undefined && isReady(recipe, folder)
-    if (runsAsItIs && isAlone) {
-      const program = await inThread('inspect', folder, recipe)
-      this.#remarks.push(...(program?.remarks ?? []))
-      if (program !== null) return program
-    }
-    this.#prepared = await inThread('prepare', root, entries, recipes, runsAsItIs ? recipe : null).catch(
+      folder !== null && recipe !== undefined && other === undefined && isReady(recipe, folder, !mayRunInPlace)
+    if (runsAsItIs && mayRunInPlace && isAlone) this.#prepared = await inThread('inspect', folder, recipe)
+    this.#prepared ??= await inThread('prepare', root, this.#submission, recipes, runsAsItIs ? recipe : null).catch(
       (cause: unknown) => {
-        throw new CannotRun(`The submission was not unpacked: ${reasonOf(cause)}.`)
+        throw new CannotRun(`The submission was not ${folder === null ? 'unpacked' : 'copied'}: ${reasonOf(cause)}.`)
       }
     )
     const { program, files, remarks } = this.#prepared
@@ -255,13 +252,6 @@ export class Grader {
   #hasRecording(level: number): boolean {
     return this.#plan.out !== null && existsSync(this.#recordingPath(level))
   }
-}
-
-/** Whether the folder needs no build, no search and no repair. */
-function isReady(recipe: Recipe, folder: string): boolean {
-  const files = filesOf(recipe)
-  const hasProgram = files.length === 0 || files.some((file) => existsSync(join(folder, file)))
-  return recipe.build === undefined && hasProgram && hiddenCause({ ...recipe, folder }) === null
 }
 
 /** Electron may print other lines. */

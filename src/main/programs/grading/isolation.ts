@@ -1,5 +1,5 @@
 /** Runs each submission as a user of its own, so that it cannot change the grades or read other submissions. */
-import { chmodSync, chownSync, constants, readdirSync, realpathSync, statSync } from 'node:fs'
+import { chmodSync, constants, lchownSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { listProcesses, uidOf } from '../process-tree'
 
@@ -52,10 +52,10 @@ export function isOpenToAll(path: string): boolean {
   return (stats.mode & permission) !== 0 && (real === dirname(real) || isOpenToAll(dirname(real)))
 }
 
-/** `Unpacker` has created no links that this could follow. */
+/** Follows no link, so that a submission cannot take over a file outside it. */
 function chownAll(folder: string, uid: number): void {
   for (const entry of readdirSync(folder, { withFileTypes: true }))
     if (entry.isDirectory()) chownAll(join(folder, entry.name), uid)
-    else chownSync(join(folder, entry.name), uid, uid)
-  chownSync(folder, uid, uid)
+    else lchownSync(join(folder, entry.name), uid, uid)
+  lchownSync(folder, uid, uid)
 }

@@ -1,8 +1,9 @@
 /** Finds the program in an unpacked submission: the folder to run in, and the command if the teacher gave none. */
-import { readdirSync } from 'node:fs'
+import { type Dirent, existsSync, readdirSync, rmSync } from 'node:fs'
 import { isAbsolute, join, posix } from 'node:path'
 import { starterOf } from '../../../shared/programs/starters'
 import { copyFileContent } from '../../util/copy-files'
+import { hiddenCause } from '../exit-cause'
 import { wordsOf } from '../launch'
 import { plainName, Sources } from './candidates'
 import { isArchive, isDocument, isLitter, partsOf } from './entries'
@@ -32,6 +33,7 @@ export class CannotRun extends Error {}
 export class NoProgram extends CannotRun {}
 
 const SHOWN_FILES = 5
+const IN_VIRTUAL_ENVIRONMENT = /[\\/](bin|Scripts)[\\/](python|activate)/
 const SCRIPT: Recipe = { command: 'sh run.sh', isWrapper: true }
 
 /** What is tried without `--program`. */
@@ -57,7 +59,7 @@ export function pathsOutsideCopy({ command, build = '' }: Recipe): string[] {
     !isAbsolute(word) &&
     !/^[$~%]/.test(word) &&
     /[\\/]/.test(word) &&
-    partsOf(word).some((part) => part === '..' || isLitter(part))
+    (IN_VIRTUAL_ENVIRONMENT.test(word) || partsOf(word).some((part) => part === '..' || isLitter(part)))
   return [build, command].flatMap(wordsOf).filter(isOutside)
 }
 
@@ -108,6 +110,8 @@ export function locate(root: string, saved: readonly string[], recipes: readonly
     // The copy would replace a starter that the program imports as a module.
     if (!sources.usedBy([guess.file]).has(target) || !starters.includes(target)) {
       const found = located(guess, [], ` as ${name}`)
+      // The name may be a link, whose target must not change.
+      rmSync(pathBelow(root, target), { force: true })
       copyFileContent(pathBelow(root, guess.file), pathBelow(root, target))
       return found
     }
@@ -117,18 +121,38 @@ export function locate(root: string, saved: readonly string[], recipes: readonly
   const [recipe] = recipes
   // A word such as `chord.node` may be no file, so only running the teacher's command can show that it fails.
   if (recipe !== undefined && recipes.length === 1)
-    return { ...recipe, folder: innermost(root), file: null, unused: [], remarks: [] }
+    return { ...recipe, folder: innermost(root, recipe), file: null, unused: [], remarks: [] }
   const names = recipes.map((one) => filesOf(one)[0])
   throw new NoProgram(`No program was found. It must be one of ${names.join(', ')}.`)
 }
 
-/** The program of a folder that the command can run in as it is; null if it is a starter that another program must replace. */
+/**
+ * Whether a folder needs no build, no search and no repair. With `mayBeWrapped`, a command that names no file is meant
+ * for the folder's only subfolder, if it has one.
+ */
+export function isReady(recipe: Recipe, folder: string, mayBeWrapped: boolean): boolean {
+  const files = filesOf(recipe)
+  const hasProgram =
+    files.length > 0
+      ? files.some((file) => existsSync(join(folder, file)))
+      : !holdsOnlyArchives(folder) && (!mayBeWrapped || innermost(folder, recipe) === folder)
+  return recipe.build === undefined && hasProgram && hiddenCause({ ...recipe, folder }) === null
+}
+
+/** Whether a recipe names a file of the student's own from the top of the submission. */
+export function hasProgramAtTop(root: string, files: readonly string[], recipes: readonly Recipe[]): boolean {
+  const names = recipes.flatMap(filesOf)
+  const sources = new Sources(root, files, names)
+  return names.some((name) => files.includes(name) && !sources.isStarter(name))
+}
+
+/** The program of a folder that the command can run in as it is; null if it is a starter that another program may replace. */
 export function locateInPlace(root: string, files: readonly string[], recipe: Recipe): Located | null {
   const sources = new Sources(root, files, filesOf(recipe))
   const matches = matchesOf(recipe, files)
   const match = matches.find(({ folder }) => folder === '')
   const unused = match === undefined ? [] : unusedBeside(match, matches, sources)
-  if (match !== undefined && unused.length > 0 && sources.isStarter(match.file)) return null
+  if (match !== undefined && (unused.length > 0 || files.some(isArchive)) && sources.isStarter(match.file)) return null
   const remarks = unused.length === 0 ? [] : [`${match?.file} was graded, not ${fileList(unused)}.`]
   return { ...recipe, folder: root, file: match?.file ?? null, unused, remarks }
 }
@@ -163,7 +187,7 @@ function unusedBeside(chosen: Match, rivals: readonly Match[], sources: Sources)
   const named = filesOf(recipe).map((name) => posix.join(folder, name))
   const used = sources.usedBy([file, ...named.filter((one) => one !== file && !sources.isStarter(one))])
   // A script that runs `make`, for example, does not show which of its folder's files it uses.
-  const isOpaque = recipe.isWrapper === true && !sources.speaksProtocol(file)
+  const isOpaque = file.endsWith('.sh') && !sources.speaksProtocol(file)
   const others = new Set([...rivals.map((one) => one.file), ...sources.programs(used)])
   const isCopy = (one: string): boolean => [...used].some((own) => sources.isSame(own, one))
   return [...others].filter(
@@ -199,11 +223,28 @@ function guessesOf(recipes: readonly Recipe[], files: readonly string[]): Match[
   return guesses((file, name, recipe) => recipe.isWrapper !== true && posix.extname(file) === posix.extname(name))
 }
 
-/** Descends while a folder holds one folder and otherwise only documents. */
-function innermost(folder: string): string {
-  const isIgnored = (name: string): boolean => name.startsWith('.') || isDocument(name) || isArchive(name)
-  const entries = readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !isIgnored(name))
-  const [only] = entries
-  const isWrapper = entries.length === 1 && only?.isDirectory() === true
-  return isWrapper ? innermost(join(folder, only.name)) : folder
+/** Descends while a folder holds one folder that the recipe does not name, and otherwise only documents. */
+function innermost(folder: string, recipe: Recipe): string {
+  const [only, other] = workIn(folder)
+  const isWrapper = only?.isDirectory() === true && other === undefined && !namesFolder(recipe, folder, only.name)
+  return isWrapper ? innermost(join(folder, only.name), recipe) : folder
+}
+
+/** Whether the command runs something in the subfolder `name`, as `bin/node` and `python3 -m chord` do. */
+function namesFolder({ command }: Recipe, folder: string, name: string): boolean {
+  const pathsOf = (word: string): string[] => {
+    const module = word.replaceAll('.', '/')
+    return [word, `${module}.py`, `${module}/__main__.py`, `${module}.class`]
+  }
+  const paths = wordsOf(command).flatMap(pathsOf)
+  return paths.some((path) => partsOf(path)[0] === name && partsOf(path).length > 1 && existsSync(join(folder, path)))
+}
+
+const holdsOnlyArchives = (folder: string): boolean =>
+  workIn(folder).length === 0 && readdirSync(folder).some(isArchive)
+
+function workIn(folder: string): Dirent[] {
+  const isIgnored = (name: string): boolean =>
+    name.startsWith('.') || isLitter(name) || isDocument(name) || isArchive(name)
+  return readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !isIgnored(name))
 }

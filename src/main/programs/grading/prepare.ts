@@ -1,17 +1,28 @@
-/** Makes the working copy of a submission: unpacks it, finds its program, and repairs the line endings of its scripts. */
-import { type Dirent, existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+/** Makes the working copy of a submission: copies or unpacks it, repairs its scripts, and finds its program. */
+import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
-import { type Entry, type FileEntry, isLitter, listZip, MAX_SUBMISSION_ENTRIES, readEntry } from './entries'
-import { CannotRun, isForeignFolder, locate, type Located, locateInPlace, NoProgram, type Recipe } from './locate'
-import { restoreNames, type Upload } from './restore-names'
+import { Sources } from './candidates'
+import { type Entry, type FileEntry, isLitter, listZip, readEntry } from './entries'
+import { copyFolder, ownFiles } from './folder-copy'
+import {
+  CannotRun,
+  filesOf,
+  hasProgramAtTop,
+  locate,
+  type Located,
+  locateInPlace,
+  NoProgram,
+  type Recipe
+} from './locate'
+import { needsRepair, repair } from './repairs'
+import { restoreNames } from './restore-names'
+import type { Submission } from './submissions'
 import { pathBelow, Unpacker } from './unpack'
 
 const MAX_INNER_DOWNLOAD_BYTES = 2 ** 31
-const MAX_SCRIPT_BYTES = 2 ** 20
 const SHOWN_REMARKS = 5
-const SHELL_LINE = /^#!.*\b(ba|da|k|z)?sh\b/
 
 export interface Prepared {
   /** The program, or why there is none to run. */
@@ -24,23 +35,35 @@ export interface Prepared {
   readonly mayLackCode: boolean
 }
 
-/** Fills the folder `root`. `ready` is the recipe that the original can run as it is, and so the copy too. */
+/** Fills the new folder `root`. `ready` is the recipe that the submission's folder can run as it is, and so the copy too. */
 export async function prepare(
   root: string,
-  uploads: readonly Upload[],
+  { folder, student, entries: uploads }: Pick<Submission, 'folder' | 'student' | 'entries'>,
   recipes: readonly Recipe[],
   ready: Recipe | null = null
 ): Promise<Prepared> {
+  const programNames = recipes.flatMap(filesOf).map((file) => posix.basename(file))
+  const repairAll = (files: readonly string[]): string[] =>
+    files.filter((file) => repair(pathBelow(root, file), programNames.includes(posix.basename(file))))
   const commands = recipes.map(({ command, build = '' }) => `${build}\n${command}`)
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
-  const unpacker = new Unpacker(root)
-  await unpacker.add(entries)
+  const copied = folder === null ? [] : await copyFolder(folder, root, ready !== null)
+  const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
+  const own = folder === null ? [] : ownFiles(root)
+  const inPlace = ready && locateInPlace(root, own, ready)
+  const unpacker = new Unpacker(root, own)
+  if (folder === null) await unpacker.add(entries)
+  // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
+  else if (inPlace === null && (student !== null || !hasProgramAtTop(root, own, recipes)))
+    await unpacker.unpackArchives()
   const { found, saved, repeated, errors, mayLackCode } = unpacker
-  const repaired = [...saved].filter((file) => repairScript(pathBelow(root, file)))
+  const isOwn = new Set(own)
+  repaired.push(...repairAll([...saved].filter((file) => !isOwn.has(file))))
   let program: Located | string
   try {
-    if (found.size === 0 && errors.length === 0) throw new CannotRun('The submission is empty.')
-    program = (ready && (await inspect(root, ready))) ?? locate(root, [...saved], recipes)
+    if (inPlace === null && found.size + copied.length + errors.length === 0)
+      throw new CannotRun('The submission is empty.')
+    program = inPlace ?? locate(root, [...saved], recipes)
   } catch (cause) {
     if (!(cause instanceof CannotRun)) throw cause
     // The missing program is probably in the file that could not be unpacked.
@@ -77,25 +100,13 @@ export async function prepare(
 }
 
 /** Looks at a folder that the command can run in as it is. Returns null if the submission needs a working copy after all. */
-export async function inspect(folder: string, recipe: Recipe): Promise<Located | null> {
-  const files: string[] = []
-  const folders = ['']
-  for (const path of folders) {
-    if (files.length + folders.length > MAX_SUBMISSION_ENTRIES) break
-    for (const entry of readableEntries(join(folder, path)))
-      if (!entry.isDirectory()) files.push(path + entry.name)
-      else if (!isForeignFolder(entry.name)) folders.push(`${path}${entry.name}/`)
-  }
-  return locateInPlace(folder, files, recipe)
-}
-
-function readableEntries(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !isLitter(name))
-  } catch {
-    // The program cannot read this folder either.
-    return []
-  }
+export async function inspect(folder: string, recipe: Recipe): Promise<Prepared | null> {
+  const files = ownFiles(folder)
+  const program = locateInPlace(folder, files, recipe)
+  if (program === null) return null
+  const used = program.file === null ? [] : new Sources(folder, files, filesOf(recipe)).usedBy([program.file])
+  if ([...used].some((file) => needsRepair(join(folder, file)))) return null
+  return { program, files, remarks: program.remarks, firstError: undefined, mayLackCode: false }
 }
 
 /** Lists a zip archive that may hold a class. One inside another archive is first copied to `copy`. */
@@ -120,20 +131,4 @@ function addAlias(path: string, alias: string): void {
   } catch {
     // The name is too long for this system, so the program cannot use it either.
   }
-}
-
-/**
- * A shell, and the kernel in a `#!` line, read a carriage return or a byte order mark as part of a word. Returns whether
- * it changed a shell script; in other languages, the change makes no difference to the program.
- */
-function repairScript(path: string): boolean {
-  const { size, atime, mtime } = statSync(path)
-  if (size > MAX_SCRIPT_BYTES) return false
-  const text = readFileSync(path, 'latin1')
-  const repaired = text.replace(/^\u00ef\u00bb\u00bf/, '').replaceAll(text.includes('\n') ? '\r\n' : '\r', '\n')
-  const isShell = /\.(ba)?sh$/i.test(path) || SHELL_LINE.test(repaired)
-  if (repaired === text || text.includes('\0') || !(isShell || repaired.startsWith('#!'))) return false
-  writeFileSync(path, repaired, 'latin1')
-  utimesSync(path, atime, mtime)
-  return isShell
 }

@@ -10,17 +10,41 @@ import { filesOf, type Located } from './locate'
 
 const INTERPRETER = /(^|[\\/])(py|python[\d.]*)(\.exe)?$/i
 const COMPILE_ERROR = /^(Syntax|Indentation|Tab)Error\b/m
-/** The modules that the editor allows are in every supported version. */
-const MISSING_MODULE = /^ModuleNotFoundError\b/m
+/** Lines that only a Python after the oldest supported one may compile. */
+const NEWER_SYNTAX = [
+  /\b(r?[ft]|[ft]r)["']/i,
+  /^\s*(match|case)\b.*[:([{]\s*(#.*)?$|^\s*type\s+\w+.*=/,
+  /^\s*except\s*\*|^\s*except\s+[\w.]+\s*,.*:/,
+  /[[:]\s*\*\w|\[[^\]]*:=/
+]
+const TYPE_PARAMETERS = /\b(def|class)\s+\w+\[/
+/** Errors that a newer compiler or library may not raise. The modules that the editor allows are in every version. */
+const NEWER_FEATURES = [
+  /^SyntaxError: (f-string|asynchronous comprehension outside)/,
+  /^ImportError: cannot import name/,
+  /^AttributeError: (?!'NoneType'|type object 'node')/,
+  /^TypeError: .*(for \|:|keyword argument|required argument|'(type|\w+Meta)' object is not subscriptable)/,
+  /^NameError: name '(aiter|anext|(Base)?ExceptionGroup|EncodingWarning)'/,
+  /^RuntimeError: .*\bloop\b/
+]
+/** The line of code in the last frame of a traceback, and the exception. */
+const LAST_FRAME = /^ {2}File .*\n(?: {4}(.*)\n)?(?: {4}.*\n)*(\w.*)/gm
 const LIMIT_MS = 30_000
 
 /** Whether Python ended a node because it could not compile a file. A module may be imported in any step. */
 export const isCompileError = ({ rule, step }: LevelFailure): boolean =>
   rule === 'exit' && COMPILE_ERROR.test(step?.stderr ?? '')
 
-/** Whether a newer Python might have started the program. */
-export const mayNeedNewerPython = ({ rule, step }: LevelFailure): boolean =>
-  rule === 'exit' && !MISSING_MODULE.test(step?.stderr ?? '')
+/** Whether the error that ended a node can depend on Python's version. */
+export function mayNeedNewerPython(stderr: string): boolean {
+  const [, line = '', error = ''] = [...stderr.replaceAll('\r', '').matchAll(LAST_FRAME)].at(-1) ?? []
+  if (NEWER_FEATURES.some((pattern) => pattern.test(error))) return true
+  // Since 3.14, an annotation may name a class before its definition.
+  const [, name] = /^NameError: name '(\w+)'/.exec(error) ?? []
+  if (name !== undefined) return new RegExp(`(^\\s*\\w+\\s*:|\\bdef\\b.*(:|->)).*\\b${name}\\b`).test(line)
+  if (!error.startsWith('SyntaxError')) return false
+  return TYPE_PARAMETERS.test(line) || (!error.endsWith("expected ':'") && NEWER_SYNTAX.some((one) => one.test(line)))
+}
 
 /** A sentence with both versions; null unless the program runs under an older Python than the editor's. */
 export async function olderPythonNote(program: Located, rights: Rights): Promise<string | null> {

@@ -13,8 +13,10 @@ export interface Submission {
   readonly student: Student | null
   /** The latest upload first. */
   readonly entries: readonly Upload[]
-  /** Set for a folder that the command line names. */
+  /** Set if the submission is one folder on the disk. */
   readonly folder: string | null
+  /** Whether the command line names it as a folder. */
+  readonly isNamed: boolean
   /** Whether the class has no other submission. */
   readonly isAlone: boolean
   readonly remarks: readonly string[]
@@ -29,7 +31,8 @@ export function submissionsOf({ groups, doubt }: Layout, folders: readonly strin
   const taken = new Set<string>()
   return groups.map((group) => {
     const { student, items, remark } = group
-    const [{ entry }] = items
+    const [{ entry, file }] = items
+    const isFolder = entry.kind === 'folder' && items.length === 1
     const given = folderNames.get(entry.path ?? '')
     // A download may lie beside its unpacked copy.
     const isCopy = (item: Item, i: number): boolean =>
@@ -38,7 +41,8 @@ export function submissionsOf({ groups, doubt }: Layout, folders: readonly strin
       name: uniqueName(given ?? safeName(nameOf(group, doubt === null)), taken),
       student: doubt === null ? student : null,
       entries: items.filter((item, i) => !isCopy(item, i)).flatMap(uploadsOf),
-      folder: given !== undefined && items.length === 1 ? (entry.path ?? null) : null,
+      folder: isFolder && (file === '' || given !== undefined) ? (entry.path ?? null) : null,
+      isNamed: given !== undefined,
       isAlone: groups.length === 1,
       remarks: remark === undefined ? [] : [remark]
     }

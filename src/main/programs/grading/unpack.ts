@@ -1,4 +1,4 @@
-/** Copies a submission into a working folder and unpacks its archives. It creates only files and folders, never links. */
+/** Writes a download's files into a working folder and unpacks archives. It creates only files and folders, never links. */
 import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -55,9 +55,9 @@ const abridged = (parts: readonly string[]): string =>
 
 export class Unpacker {
   /** The files that were found, for messages. */
-  readonly found = new Set<string>()
+  readonly found: Set<string>
   /** The files that were written whole, with `/` between the parts of their paths. */
-  readonly saved = new Set<string>()
+  readonly saved: Set<string>
   /** Each says which file is missing from the copy, and why. */
   readonly errors: string[] = []
   /** The files that replaced a different file of the same path. */
@@ -69,7 +69,10 @@ export class Unpacker {
   #bytes = 0
   #entries = 0
 
-  constructor(root: string, limits = UNPACK_LIMITS) {
+  /** `present` are the files that `root` has already. They do not count towards the limits. */
+  constructor(root: string, present: readonly string[] = [], limits = UNPACK_LIMITS) {
+    this.found = new Set(present)
+    this.saved = new Set(present)
     this.#root = root
     this.#limits = limits
     mkdirSync(root, { recursive: true })
@@ -96,6 +99,13 @@ export class Unpacker {
         await this.add(listFolder(entry), parts, depth)
       })
     }
+  }
+
+  /** Unpacks the archives among the files that were present. Never rejects. */
+  async unpackArchives(): Promise<void> {
+    const archives = [...this.saved].filter((file) => isArchive(file) || UNSUPPORTED.test(file))
+    for (const parts of archives.map((file) => file.split('/')))
+      await this.#attempt(parts, true, () => this.#unpack(parts, 0))
   }
 
   /** Records a failure as an error of this entry alone. */
@@ -129,11 +139,16 @@ export class Unpacker {
   }
 
   async #addFile(parts: readonly string[], size: number, content: AsyncIterable<Buffer>, depth: number): Promise<void> {
-    const { bytes, nestedArchives } = this.#limits
-    const [path, name] = [this.#pathOf(parts), parts.at(-1) ?? '']
+    const { bytes } = this.#limits
     if (this.#bytes + size > bytes) throw new Error(`a submission may have ${count(bytes / 2 ** 20)} MiB`)
     this.#bytes += size
-    if (!(await this.#save(parts, content))) return
+    if (await this.#save(parts, content)) await this.#unpack(parts, depth)
+  }
+
+  /** Does nothing for a file that is no archive. */
+  async #unpack(parts: readonly string[], depth: number): Promise<void> {
+    const { nestedArchives } = this.#limits
+    const [path, name] = [this.#pathOf(parts), parts.at(-1) ?? '']
     if (UNSUPPORTED.test(name)) throw new Error('only zip, tar and tar.gz archives are supported')
     if (!isArchive(name)) return
     if (depth === nestedArchives) throw new Error(`archives may be nested ${nestedArchives} deep`)

@@ -1,0 +1,133 @@
+/** A folder that is ready to run gets the same row in a class as alone, however untidy it is. */
+import { execFileSync } from 'node:child_process'
+import { chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync, truncateSync, utimesSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { parse } from 'csv-parse/sync'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { type Files, zip } from './classes'
+import { folderWith, lacks, reference, scratch, shell } from './testing'
+
+const level = (name: string, more: object): string => {
+  const text = JSON.stringify({ name, nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }], ...more })
+  return join(folderWith('.', `${name}.jsonc`, text), `${name}.jsonc`)
+}
+/** No program passes the second level, because only a submission that lost points is doubted for its other files. */
+const LEVELS = `--levels "${level('store', {})}" "${level('unmet', { steps: [{ expect: { live: 2, withinMs: 0 } }] })}"`
+const NODE = reference('recursive.py')
+const BROKEN = NODE.replace('node.store[body["key"]] = ', '')
+const LONG_AGO = new Date('2020-01-01')
+// The users of --isolate cannot reach a Python in root's home folder.
+const CAN_ISOLATE = process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/python3')
+const PYTHON = CAN_ISOLATE ? '/usr/bin/python3' : 'python3'
+const runs = (file: string, before = ''): Files => ({ 'run.sh': `${before}\nexec ${PYTHON} ${file}\n` })
+const PLAIN = { ...runs('node.py'), 'node.py': NODE }
+
+interface Untidy {
+  readonly files: Files
+  /** The target of each link. `$HERE` is the submission's own path. */
+  readonly links?: Record<string, string>
+  readonly finish?: (at: (file: string) => string) => void
+}
+
+const FOLDERS: Record<string, Untidy> = {
+  'stale-binary': {
+    files: {
+      ...runs('node', 'make -s'),
+      Makefile: 'node: main.src\n\tcp main.src node\n',
+      'main.src': NODE,
+      node: BROKEN
+    },
+    finish: (at) => utimesSync(at('node'), LONG_AGO, LONG_AGO)
+  },
+  'stale-folder': {
+    files: {
+      ...runs('out/n', 'make -s'),
+      Makefile: 'out: src\n\tcp src out/n; touch out\n',
+      src: NODE,
+      'out/n': BROKEN
+    },
+    finish: (at) => utimesSync(at('out'), LONG_AGO, LONG_AGO)
+  },
+  'virtual-environment': {
+    files: { ...PLAIN, 'env/pyvenv.cfg': '', 'env/lib/other.py': BROKEN },
+    links: { 'env/bin/python': process.execPath }
+  },
+  'inside-its-environment': { files: { ...PLAIN, 'pyvenv.cfg': '' } },
+  'unsupported-archive': { files: { ...PLAIN, 'logs.7z': '' } },
+  backup: { files: { ...PLAIN, 'backup.zip': zip({ 'node.py': BROKEN }), 'cut.zip': 'PK' } },
+  'unused-links': { files: PLAIN, links: { notes: scratch, gone: 'missing', loop: 'loop', self: '.', 'a/b/up': '..' } },
+  'large-build': {
+    files: { ...runs('target/release/node'), 'target/debug/a': '', 'target/debug/b': '', 'target/release/node': NODE },
+    finish: (at) => {
+      truncateSync(at('target/debug/a'), 256 * 2 ** 20 - 1000)
+      truncateSync(at('target/debug/b'), 44 * 2 ** 20)
+    }
+  },
+  'relative-link': {
+    files: { ...runs('app/node.py'), 'lib/chord.py': NODE },
+    links: { 'app/node.py': '../lib/chord.py' }
+  },
+  'absolute-link': { files: { ...runs('app/chord.py'), 'lib/chord.py': NODE }, links: { app: '$HERE/lib' } },
+  'link-out-and-back': {
+    files: { ...runs('node.py'), 'lib/chord.py': NODE },
+    links: { 'node.py': '../link-out-and-back/lib/chord.py' }
+  },
+  'link-to-a-build': { files: { ...runs('node', 'cp -n src built'), src: NODE }, links: { node: 'built' } },
+  pipe: { files: PLAIN, finish: (at) => void execFileSync('mkfifo', [at('debug.py')]) },
+  unreadable: {
+    files: { ...PLAIN, 'secret.py': '' },
+    finish: (at) => chmodSync(at('secret.py'), 0)
+  },
+  'windows-helper': {
+    files: { 'run.sh': 'exec sh start.sh\n', 'start.sh': `exec ${PYTHON} node.py\r\n`, 'node.py': NODE }
+  }
+}
+const NAMES = Object.keys(FOLDERS).sort()
+
+function create(name: string, { files, links = {}, finish }: Untidy): void {
+  const folder = join(scratch, 'class', name)
+  const at = (file: string): string => {
+    mkdirSync(dirname(join(folder, file)), { recursive: true })
+    return join(folder, file)
+  }
+  for (const [file, content] of Object.entries(files)) writeFileSync(at(file), content)
+  for (const [file, target] of Object.entries(links)) symlinkSync(target.replace('$HERE', folder), at(file))
+  finish?.(at)
+}
+
+let runCount = 0
+async function rowsOf(args: string): Promise<Record<string, string>[]> {
+  const out = `out-${++runCount}`
+  await shell(`torus-lab grade ${args} --out ${out} ${LEVELS}`).ended
+  const rows: Record<string, string>[] = parse(readFileSync(join(scratch, out, 'grades.csv')), {
+    columns: true,
+    bom: true
+  })
+  return rows.sort((a, b) => NAMES.indexOf(a['submission']!) - NAMES.indexOf(b['submission']!))
+}
+
+describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
+  const alone: Record<string, string>[] = []
+  beforeAll(async () => {
+    for (const [name, folder] of Object.entries(FOLDERS)) {
+      create(name, folder)
+      alone.push(...(await rowsOf(`class/${name} --program "sh run.sh"`)))
+      // A folder that runs alone is built in place.
+      rmSync(join(scratch, 'class', name), { recursive: true })
+      create(name, folder)
+    }
+    alone.sort((a, b) => NAMES.indexOf(a['submission']!) - NAMES.indexOf(b['submission']!))
+  })
+
+  test('are graded alone', () =>
+    expect(alone).toMatchObject(NAMES.map((submission) => ({ submission, score: '1', status: 'graded' }))))
+
+  test.each([
+    'class/* --program "sh run.sh" --no-isolate',
+    '--class class --program "sh run.sh" --no-isolate',
+    'class/* --program "sh run.sh" --build true --no-isolate',
+    'class/* --no-isolate',
+    ...(CAN_ISOLATE ? ['class/* --program "sh run.sh" --isolate'] : [])
+  ])('get the same rows with %s', async (args) => expect(await rowsOf(args)).toEqual(alone))
+})

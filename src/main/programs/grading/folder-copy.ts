@@ -1,0 +1,89 @@
+/** Copies a submission's folder on the disk so that its program behaves as in the original, and cannot reach the original. */
+import { accessSync, chmodSync, constants, existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs'
+import { realpathSync, type Stats, statSync, symlinkSync, utimesSync } from 'node:fs'
+import { cp } from 'node:fs/promises'
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { isLitter, MAX_SUBMISSION_ENTRIES } from './entries'
+import { isForeignFolder } from './locate'
+
+/**
+ * Copies `folder` to the new folder `root`, with its times. Returns the regular files of the copy, with `/` between the
+ * parts of their paths. Without `keepsLitter`, it leaves out `__MACOSX`, `.git` and the like.
+ */
+export async function copyFolder(folder: string, root: string, keepsLitter: boolean): Promise<string[]> {
+  const top = realpathSync.native(folder)
+  const copied = new Map<string, Stats>()
+  const redirected = new Map<string, string>()
+  const filter = (from: string): boolean => {
+    const name = relative(top, from)
+    const stats = name === '' ? statSync(top) : keepsLitter || !isLitter(basename(from)) ? statsToCopy(top, from) : null
+    if (stats === null) return false
+    if (!stats.isSymbolicLink()) copied.set(name, stats)
+    else if (!isDirect(top, from)) redirected.set(name, relative(dirname(from), targetOf(from)) || '.')
+    return !redirected.has(name)
+  }
+  await cp(top, root, { recursive: true, preserveTimestamps: true, verbatimSymlinks: true, filter })
+  // The copy must be repaired, built and removed, even if the original is read-only.
+  for (const [name, stats] of copied)
+    chmodSync(join(root, name), (stats.mode & 0o777) | (stats.isFile() ? 0o600 : 0o700))
+  for (const [name, target] of redirected) {
+    // On Windows, only a junction needs no privilege.
+    const isFolder = existsSync(join(top, name)) && statSync(join(top, name)).isDirectory()
+    symlinkSync(target, join(root, name), isFolder ? 'junction' : 'file')
+  }
+  // `cp` keeps only the times of files, and a folder can be a target of `make` too.
+  for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
+  return [...copied].flatMap(([name, stats]) => (stats.isFile() ? name.replaceAll(sep, '/') : []))
+}
+
+/** The files that may be a student's own, the nearest to the top first. A folder and its copy have the same list. */
+export function ownFiles(folder: string): string[] {
+  const top = realpathSync.native(folder)
+  const files: string[] = []
+  const folders = ['']
+  for (const parent of folders) {
+    if (files.length + folders.length > MAX_SUBMISSION_ENTRIES) break
+    for (const name of readdirSync(join(top, parent)).sort()) {
+      const path = join(top, parent, name)
+      const stats = isLitter(name) ? null : statsToCopy(top, path)
+      const target = stats?.isSymbolicLink() === true ? statsToCopy(top, targetOf(path)) : stats
+      if (target?.isFile() === true) files.push(parent + name)
+      else if (stats?.isDirectory() === true && !isForeignFolder(name)) folders.push(`${parent}${name}/`)
+    }
+  }
+  return files
+}
+
+/** Describes an entry below `top` without following it; null if a copy leaves it out. */
+function statsToCopy(top: string, path: string): Stats | null {
+  try {
+    const stats = lstatSync(path)
+    if (stats.isSymbolicLink()) return isInside(top, targetOf(path)) ? stats : null
+    // A virtual environment works only at its own path.
+    if (stats.isDirectory() ? existsSync(join(path, 'pyvenv.cfg')) : !stats.isFile()) return null
+    accessSync(path, stats.isFile() ? constants.R_OK : constants.R_OK | constants.X_OK)
+    return stats
+  } catch {
+    // The program cannot read it in the original either.
+    return null
+  }
+}
+
+/** A link's real target. A missing one, which a build may create, is the path that the link names. */
+const targetOf = (link: string): string =>
+  existsSync(link) ? realpathSync.native(link) : resolve(dirname(link), readlinkSync(link))
+
+/**
+ * Whether a link holds the shortest relative path to a place below `top`. Such a path climbs only through real folders
+ * and then only descends, so no chain of such links leads out. An absolute path would lead from a copy to the original.
+ */
+function isDirect(top: string, link: string): boolean {
+  const text = readlinkSync(link)
+  const named = resolve(dirname(link), text)
+  return isInside(top, named) && text === relative(dirname(link), named)
+}
+
+function isInside(top: string, path: string): boolean {
+  const below = relative(top, path)
+  return below.split(sep)[0] !== '..' && !isAbsolute(below)
+}
