@@ -55,16 +55,20 @@ describe.skipIf(lacks('python3'))('the Python starter', () => {
     expect(verdict).toEqual({ marked: 'start', words: expect.stringMatching(message) })
   })
 
+  test('a store that has no size gets a hint, although the error is in the plumbing', async () => {
+    const edits: Edit[] = [['def start():\n', 'def start():\n    node.store = dict\n']]
+    const failure = await failureOf('sizeless', programOf({ name: 'sizeless', level: 1, edits }), 1)
+    expect(failure?.hint).toContain('`node.store` must stay a dictionary')
+  })
+
   test('a program that prints passes', async () => {
     expect(await failureOf('prints', printing(STARTER), 1)).toBeUndefined()
   })
 })
 
 describe.skipIf(lacks('python3'))('the Python starter of earlier releases', () => {
-  const sample = ['a call without await', 'a handler without async', 'returns the id itself']
-  const played = BEGINNER_MISTAKES.filter(({ name }) => sample.includes(name))
-
-  test.each(played)('$name: the verdict leads to $culprit', async (mistake) => {
+  test('a call without await: the verdict leads to the culprit', async () => {
+    const mistake = BEGINNER_MISTAKES.find(({ name }) => name === 'a call without await')!
     const { words, marked } = await verdictOf(mistake, RELEASED_STARTER)
     expect(words).toMatch(mistake.message)
     expect(marked).not.toBe('plumbing')

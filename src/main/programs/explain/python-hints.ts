@@ -4,20 +4,8 @@ import type { HintTable } from './words'
 export const AWAIT_HINT =
   '`call` and each `async def` function run only with `await` before them. To use a part of the result on the same line, write `(await call(...))["owner"]`.'
 
-const NOT_AWAITABLE = /can't be (used in 'await' expression|awaited)/
-const ARGUMENTS = /\(\) (takes|missing|got) .*argument/
-
-/** For an exception without a frame in the student's code. The starters before 0.6.0 raise these in their plumbing. */
+/** For an exception without a frame in the student's code. The starter explains the other mistakes that it meets. */
 export const PLUMBING_HINTS: HintTable = [
-  [/^TypeError: .*coroutine/, AWAIT_HINT],
-  [NOT_AWAITABLE, 'A handler must be defined with `async def`.'],
-  [/'RpcError' object is not a mapping/, 'Write `raise` instead of `return` before `RpcError`.'],
-  [
-    /is not a mapping/,
-    'A handler returns its reply as a dictionary, such as `{"owner": node.id}`, or returns nothing.'
-  ],
-  [ARGUMENTS, 'A handler takes `(src, body)`, and `start` takes nothing.'],
-  [/^no handler for/, 'Each message needs an `async def` of its name, with `@handler` above it. Check the spelling.'],
   [/has no len\(\)/, '`node.store` must stay a dictionary, because the starter reports its size.']
 ]
 
@@ -83,7 +71,7 @@ const NAMES: HintTable = [
 const CALLS: HintTable = [
   [/coroutine/, AWAIT_HINT],
   [
-    NOT_AWAITABLE,
+    /can't be (used in 'await' expression|awaited)/,
     'Only `call` and `async def` functions can be awaited, and `send` is neither. Remove `await`, or define the function with `async def`.'
   ],
   [
@@ -92,7 +80,7 @@ const CALLS: HintTable = [
   ],
   [/\bhandler\(\) missing/, 'Write `@handler` without parentheses.'],
   [/__init__\(\) missing .*'code'/, 'An error needs a code, as in `raise RpcError(KEY_ABSENT)`.'],
-  [ARGUMENTS, "The arguments of this call do not match the function's parameters."],
+  [/\(\) (takes|missing|got) .*argument/, "The arguments of this call do not match the function's parameters."],
   [
     /exceptions must derive/,
     'A code is not an exception. Write `raise RpcError(KEY_ABSENT)`, with the code that you mean.'

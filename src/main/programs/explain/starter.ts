@@ -11,7 +11,7 @@ const STUB = /"(\w+) is not written yet"/
 /** The JavaScript starter's warning about a call that is still open. */
 const OPEN_CALL = /^UsageWarning: (.*?)\r?$/m
 
-/** Python's own warning, which the starters before 0.6.0 and other programs only print. */
+/** Python's own warning, which a program without today's starter only prints. */
 function missingAwait(evidence: Evidence, finding: Finding): Finding | null {
   for (const { id, process } of evidence.ring.nodes.values()) {
     const warning = neverAwaited(process.stderr)
