@@ -45,12 +45,13 @@ Run them without isolation? [y/N] `
   )
 }
 
-/** Empty if the input ends, or `signal` aborts. The terminal itself edits the line and handles Ctrl+C. */
+/** Empty if the input ends or cannot be read, or `signal` aborts. The terminal itself edits the line and handles Ctrl+C. */
 async function readLine(signal: AbortSignal): Promise<string> {
   const lines = createInterface({ input: standardInput(), signal })
-  const line = await new Promise<string | null>((resolve) =>
-    lines.once('line', resolve).once('close', () => resolve(null))
-  )
+  const line = await new Promise<string | null>((resolve) => {
+    lines.once('line', resolve)
+    for (const end of ['close', 'error']) lines.once(end, () => resolve(null))
+  })
   lines.close()
   if (line === null) process.stderr.write('\n')
   return line ?? ''
