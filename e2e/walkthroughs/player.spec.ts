@@ -6,7 +6,7 @@ import sharp from 'sharp'
 import { TOGETHER_MS } from '../../src/shared/model/episodes'
 import { expectClean } from '../window/axe'
 import { RING_8, idOf } from '../window/ring'
-import type { LabWindow } from '../window/lab-window'
+import { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 
 test.use({ seed: { ...RING_8, replicas: 3 } })
@@ -259,5 +259,24 @@ test.describe('with reduced motion', () => {
     const gif = await exported(/^An animation/)
     expect(await sharp(gif, { animated: true }).metadata()).toMatchObject({ format: 'gif', pages: count })
     await expect(page.getByTestId('step-position')).toContainText(`Step 1 of ${count}`)
+  })
+
+  test('draws every text in the first export of a new tab', async ({ win, page, browser }) => {
+    await win.expectIdeal(8)
+    // A browser keeps the fonts that it has decoded, so the tab needs a context of its own.
+    await using context = await browser.newContext({ storageState: await page.context().storageState() })
+    const tab = new LabWindow(await context.newPage())
+    await tab.page.goto(page.url())
+    await tab.expectIdeal(8)
+    await replayJoin(tab)
+    await expect(stepsOf(tab.page).last()).toContainText('Summary')
+    const pictures = async (): Promise<Record<string, number>> => {
+      const download = tab.page.waitForEvent('download')
+      await tab.chooseFromMenu('Export the walkthrough', /^A picture/)
+      const files = unzipSync(readFileSync(await (await download).path()))
+      return Object.fromEntries(Object.entries(files).map(([name, { length }]) => [name, length]))
+    }
+    const first = await pictures()
+    expect(first).toEqual(await pictures())
   })
 })

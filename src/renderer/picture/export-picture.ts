@@ -3,7 +3,7 @@ import type { LabState, LookupView } from '../../shared/model/types'
 import { shownLab, windowStore } from '../state/window/lab'
 import { clockTime } from '../state/text/format'
 import { behindById } from '../state/text/node-status'
-import { withFonts } from './export/fonts'
+import { loadFonts, withFonts, withLoadedFonts } from './export/fonts'
 import { svgOfElement } from './export/svg-of-element'
 import { ringFigure } from './figure/ring-figure'
 import type { RingModel } from './figure/ring-model'
@@ -38,7 +38,7 @@ export function registerPicture(read: () => Picture): () => void {
 
 /** The stage as an SVG file or a PNG at twice the size. Throws if no ring is on screen. */
 export async function exportPicture(kind: 'svg' | 'png'): Promise<Blob> {
-  await document.fonts.ready
+  await loadFonts()
   const svg = stageSvg()
   return kind === 'svg' ? svgBlob(await withFonts(svg)) : pngOf(svg)
 }
@@ -78,7 +78,7 @@ function centredSpan({ from, middle, to }: RingFrame, isWalkthrough: boolean): [
 /** Rasterizes a standalone SVG at twice its size, with the window's fonts. */
 export async function pngOf(svg: string): Promise<Blob> {
   const canvas = document.createElement('canvas')
-  await drawOn(canvas, await withFonts(svg), PNG_SCALE)
+  await drawOn(canvas, await withLoadedFonts(svg), PNG_SCALE)
   return new Promise((resolve, reject) =>
     canvas.toBlob(
       (blob) => (blob === null ? reject(new Error('the picture could not be encoded')) : resolve(blob)),

@@ -5,6 +5,7 @@ import { messageOf } from '../../../shared/util/errors'
 import type { Step } from '../../../shared/walkthrough/types'
 import { download } from '../../actions/download'
 import { toast } from '../../actions/window'
+import { loadFonts } from '../../picture/export/fonts'
 import { pngOf, stageSvg } from '../../picture/export-picture'
 import { durationOf, goTo, indexOf, playerStore } from '../../actions/player'
 import { fileName } from '../../../shared/util/file-name'
@@ -17,6 +18,7 @@ interface Frame {
 /** Saves the open walkthrough as a ZIP archive of PNG files, or as a GIF. */
 export async function exportWalkthrough(kind: 'zip' | 'gif'): Promise<void> {
   try {
+    await loadFonts()
     const frames = await Promise.all(drawSteps().map(async ({ step, svg }) => ({ step, png: await pngOf(svg) })))
     const name = fileName(new Date(), kind)
     void download(name, await (kind === 'zip' ? archiveOf(frames) : animationOf(frames)))

@@ -5,6 +5,13 @@ const OWN_TEXTS = /^U\+(0+-0*FF|2070-207B)\b/i
 
 let embedded: Promise<string> | null = null
 
+/** Loads the faces that the window has not needed yet, because an export measures its texts on the page. */
+export async function loadFonts(): Promise<void> {
+  const faces = [...document.fonts].filter(({ unicodeRange }) => OWN_TEXTS.test(unicodeRange))
+  await Promise.allSettled(faces.map((face) => face.load()))
+  await document.fonts.ready
+}
+
 /** `svg` with the fonts inside. If they cannot be read, it is returned as it is. */
 export async function withFonts(svg: string): Promise<string> {
   try {
@@ -15,6 +22,18 @@ export async function withFonts(svg: string): Promise<string> {
     return svg
   }
 }
+
+/**
+ * An image counts as loaded once it has the faces that its first layout asked for. A symbol in the middle of a text is
+ * asked for only later, and the image has no text at all until that face arrives. These texts ask for every face at once.
+ */
+const FACE_PROBES = ['Inter Variable', 'JetBrains Mono Variable']
+  .flatMap((family) => ['a', '→'].map((sign) => `<text visibility="hidden" font-family="'${family}'">${sign}</text>`))
+  .join('')
+
+/** Like `withFonts`, for an image that is drawn as soon as it has loaded. */
+export const withLoadedFonts = (svg: string): Promise<string> =>
+  withFonts(svg.replace(/<\/svg>\s*$/, (end) => FACE_PROBES + end))
 
 async function fontFaces(): Promise<string> {
   const faces = [...document.styleSheets].flatMap((sheet) =>
