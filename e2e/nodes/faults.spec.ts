@@ -26,6 +26,10 @@ test(
     const on = page.getByRole('region', { name: 'Active faults' })
     await expect(on.getByRole('listitem')).toHaveText([`cut · ${short(B)} → ${short(C)}`])
     await expect(reading).toContainText('cut')
+    await win.button('Ping').click()
+    await expect(reading).toContainText(/\d+ of (the last )?\d+ calls? lost \(\d+ %\)/)
+    const overflowOf = (one: Element) => [one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight]
+    expect(await reading.evaluate(overflowOf), 'the reading is not cut off').toEqual([0, 0])
     await expect(page.getByTestId('ring-faults')).toBeAttached()
     await expectClean(win, 'an active fault')
     expect((await lab.call('fault.list', {})).faults.map(({ what }) => what)).toEqual([{ kind: 'cut', from: B, to: C }])

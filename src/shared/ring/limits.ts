@@ -71,6 +71,8 @@ export const MAX_MESSAGE_MS = 2000
 export const MAX_FAULTS_AT_ONCE = 256
 export const MAX_FAULTS = 4096
 export const MAX_FAULT_MS = 86_400_000
+/** The latest calls of a link over which its loss is measured. At most 30, since each is a bit of an integer. */
+export const LOSS_SPAN_CALLS = 20
 /** Node pairs whose round-trip time and loss are tracked: all pairs of 256 nodes. */
 export const MAX_MEASURED_PAIRS = 65_536
 /** Messages held at once; further ones are delivered normally. */

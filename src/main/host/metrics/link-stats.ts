@@ -2,19 +2,22 @@
 import type { LabEvent } from '../../../shared/model/events'
 import type { LinkView } from '../../../shared/model/fault'
 import type { Id } from '../../../shared/ring/ids'
-import { MAX_MEASURED_PAIRS } from '../../../shared/ring/limits'
+import { LOSS_SPAN_CALLS, MAX_MEASURED_PAIRS } from '../../../shared/ring/limits'
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
-/** The weight of the newest call in the moving averages. */
+/** The weight of the newest call in the moving average of round trips. */
 const NEWEST_SHARE = 0.1
 
 interface PairStats {
   roundTripMs: number | null
-  loss: number
+  /** One bit for each of the latest calls, set if it was lost. The newest is the lowest. */
+  lost: number
   calls: number
   atMs: number
 }
+
+const bitsIn = (bits: number): number => (bits === 0 ? 0 : 1 + bitsIn(bits & (bits - 1)))
 
 export class LinkStats {
   #rows = new Map<Id, Map<Id, PairStats>>()
@@ -30,9 +33,9 @@ export class LinkStats {
     const isLost = !ok && error === 'timeout'
     stats.calls++
     stats.atMs = atMs
+    stats.lost = ((stats.lost << 1) | Number(isLost)) & ((1 << LOSS_SPAN_CALLS) - 1)
     // The first calls have equal weight; after that, newer calls weigh more.
     const share = Math.max(NEWEST_SHARE, 1 / stats.calls)
-    stats.loss += ((isLost ? 1 : 0) - stats.loss) * share
     if (isLost || error === 'unavailable' || error === 'cancelled') return
     stats.roundTripMs = stats.roundTripMs === null ? tookMs : stats.roundTripMs + (tookMs - stats.roundTripMs) * share
   }
@@ -50,7 +53,9 @@ export class LinkStats {
     const found: LinkView[] = []
     for (const rows of [this.#old, this.#rows])
       for (const [from, row] of rows)
-        for (const [to, stats] of row) if (stats.atMs >= sinceMs) found.push({ from, to, ...stats })
+        for (const [to, { lost, ...stats }] of row)
+          if (stats.atMs >= sinceMs)
+            found.push({ from, to, ...stats, loss: bitsIn(lost) / Math.min(stats.calls, LOSS_SPAN_CALLS) })
     return found
   }
 
@@ -71,7 +76,7 @@ export class LinkStats {
       this.#rows = new Map()
       this.#pairs = 0
     }
-    const stats = known ?? { roundTripMs: null, loss: 0, calls: 0, atMs: 0 }
+    const stats = known ?? { roundTripMs: null, lost: 0, calls: 0, atMs: 0 }
     const row = this.#rows.get(from)
     if (row === undefined) this.#rows.set(from, new Map([[to, stats]]))
     else row.set(to, stats)

@@ -1,7 +1,7 @@
 import { type KeyboardEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react'
 import type { LinkView } from '../../../shared/model/fault'
 import { nodeLabel, type Id } from '../../../shared/ring/ids'
-import { count, millis, plural } from '../../../shared/util/words'
+import { plural } from '../../../shared/util/words'
 import { shallowEqual, useLab } from '../../state/window/lab'
 import type { Token } from '../../picture/figure/shape'
 import { FONT_FAMILIES, type Palette } from '../../picture/figure/standalone'
@@ -10,7 +10,7 @@ import { usePixelRatio, useSize } from '../../state/window/use-media'
 import { useListedNode } from '../../widgets/end-select'
 import { usePalette } from '../../widgets/use-palette'
 import { effectWords, faultsBetween, faultsOfNode } from '../../state/text/faults'
-import { type Cell, cellsOf, type Grid, gridOf, LETTERED_CELL, sideOf, spotAt } from './matrix-figure'
+import { type Cell, cellsOf, type Grid, gridOf, LETTERED_CELL, measuredWords, sideOf, spotAt } from './matrix-figure'
 import { PingButton } from './ping-button'
 import { useMeasured } from './use-measured'
 
@@ -210,9 +210,9 @@ function Reading({ spot: { from, to }, measured }: { spot: Spot; measured: Reado
         : from === null || to === null || from === to
           ? ''
           : 'no calls yet'
-      : `${seen.roundTripMs === null ? 'no answer' : millis(seen.roundTripMs)}, ${(seen.loss * 100).toFixed(0)} % lost of ${count(seen.calls)}`
+      : measuredWords(seen)
   return (
-    <p id="matrix-reading" className="matrix-reading cut" role="status" data-testid="matrix-reading">
+    <p id="matrix-reading" className="matrix-reading" role="status" data-testid="matrix-reading">
       <span className="mono">{link}</span>
       {here.length === 0 ? null : <span className="tone-warn">{` · ${here.map(effectWords).join(', ')}`}</span>}
       <span className="hint">{figures === '' ? '' : ` · ${figures}`}</span>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { cellsOf, gridOf, sideOf, spotAt } from './matrix-figure'
+import { cellsOf, gridOf, measuredWords, sideOf, spotAt } from './matrix-figure'
 
 const IDS = ['a', 'b', 'c'].map((digit) => digit.repeat(40))
 const [A = '', B = '', C = ''] = IDS
@@ -44,4 +44,10 @@ describe('the matrix', () => {
     expect(at(2, 2)).toMatchObject({ letter: '!', tone: 'bad' })
     expect(at(0, 2)).toBeUndefined()
   })
+})
+
+it('gives the share and the count of lost calls for the same calls', () => {
+  const link = { from: 'a', to: 'b', roundTripMs: null, atMs: 0 }
+  expect(measuredWords({ ...link, loss: 0.95, calls: 72 })).toBe('no answer, 19 of the last 20 calls lost (95 %)')
+  expect(measuredWords({ ...link, loss: 0.25, calls: 4 })).toBe('no answer, 1 of 4 calls lost (25 %)')
 })

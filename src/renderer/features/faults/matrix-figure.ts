@@ -1,6 +1,8 @@
 /** Geometry of the fault matrix: rows are senders, columns are receivers. Separate from the canvas for testing. */
 import type { LinkView, Fault } from '../../../shared/model/fault'
 import type { Id } from '../../../shared/ring/ids'
+import { LOSS_SPAN_CALLS } from '../../../shared/ring/limits'
+import { millis, plural } from '../../../shared/util/words'
 import { cellLetter, faultsBetween, faultsOfNode } from '../../state/text/faults'
 
 export interface Grid {
@@ -67,6 +69,13 @@ export function cellsOf(grid: Grid, faults: readonly Fault[], measured: Readonly
         cells.push({ row, column, letter: '', tone: seen.loss > 0.5 ? 'lost' : 'measured', heat: heatOf(seen) })
     }
   return cells
+}
+
+/** A link's measurements in words: "0.4 ms, 8 of the last 20 calls lost (40 %)". */
+export function measuredWords({ roundTripMs, loss, calls }: LinkView): string {
+  const span = Math.min(calls, LOSS_SPAN_CALLS)
+  const lost = `${Math.round(loss * span)} of ${span < calls ? 'the last ' : ''}${plural(span, 'call')} lost`
+  return `${roundTripMs === null ? 'no answer' : millis(roundTripMs)}, ${lost} (${Math.round(loss * 100)} %)`
 }
 
 function heatOf({ roundTripMs }: LinkView): number {

@@ -35,8 +35,9 @@ const linkView = z.strictObject({
   to: id,
   /** The mean over answered calls, weighted towards newer ones; null if none was answered. */
   roundTripMs: ms.nullable(),
-  /** The unanswered fraction, 0 to 1. */
+  /** The unanswered fraction of the last `LOSS_SPAN_CALLS` calls, 0 to 1. */
   loss: z.number(),
+  /** All calls so far. */
   calls: count,
   /** When the last call ended. */
   atMs: ms
