@@ -154,3 +154,15 @@ test('leaving the page asks only about a scenario that is not saved', async ({ w
   await win.button('Save…').click()
   await expect.poll(objects).toBe(false)
 })
+
+test('a recording that ends with its ring says so, and still opens', async ({ win, lab }) => {
+  await win.showTab('Scenarios')
+  await win.button('Record my actions').click()
+  await expect(win.button('Stop recording')).toBeVisible()
+  await lab.call('key.put', { key: 'by hand', value: { encoding: 'utf8', data: 'yes' } })
+  await lab.call('lab.reset', { confirm: true, aside: true })
+  await expect(win.messages).toContainText('The recording of your actions has ended')
+  await win.button('Open recorded actions').click()
+  await expect(win.page.getByRole('textbox', { name: 'Scenario text' })).toHaveValue(/by hand/)
+  await expect(win.button('Record my actions')).toBeVisible()
+})

@@ -2,7 +2,7 @@
 import { parseRequest, type Accepted, type Caller, type CommandName, type Reply } from '../../shared/api/contract'
 import type { LabClient } from '../scenario/lab-driver'
 
-interface Server extends Pick<LabClient, 'subscribe' | 'setTemporaryTimeout'> {
+interface Server extends Pick<LabClient, 'subscribe' | 'setTemporaryTimeout' | 'setSlowMessages'> {
   handle<C extends CommandName>(
     command: C,
     request: Accepted<C>,
@@ -18,6 +18,7 @@ export function labClient(lab: Server): LabClient {
       return parsed.ok ? lab.handle(command, parsed.request, 'program', meant) : Promise.resolve(parsed)
     },
     subscribe: (listener) => lab.subscribe(listener),
-    setTemporaryTimeout: (rpcTimeoutMs) => lab.setTemporaryTimeout(rpcTimeoutMs)
+    setTemporaryTimeout: (rpcTimeoutMs) => lab.setTemporaryTimeout(rpcTimeoutMs),
+    setSlowMessages: (isOn) => lab.setSlowMessages(isOn)
   }
 }

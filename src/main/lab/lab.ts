@@ -3,6 +3,7 @@ import { traitsOf } from '../../shared/api/commands'
 import type { Accepted, Caller, CommandName, Reply } from '../../shared/api/contract'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Update } from '../../shared/model/schemas/stream'
+import { SLOW_MESSAGES } from '../../shared/model/slow-motion'
 import { sleep } from '../util/timers'
 import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/protocol/operations'
@@ -129,6 +130,12 @@ export class Lab {
     if (!this.#parts.ring.isTemporary) return
     model.setSettings({ ...model.settings, rpcTimeoutMs })
     await this.#parts.host.callIfUp('settings', { settings: model.settings })
+  }
+
+  /** Makes messages take as long as in slow motion, or no longer. `clock.set` also ends that. */
+  async setSlowMessages(isOn: boolean): Promise<void> {
+    const { slowMessages = false, rate, paused } = this.model.clock
+    if (isOn !== slowMessages) await this.#parts.clock.set(isOn ? SLOW_MESSAGES : { rate, paused })
   }
 
   /** Sets the ports at which HTTP clients reach the nodes. */

@@ -3,6 +3,7 @@ import type { FaultRequest } from '../faults/schedule'
 import type { RingFacts } from '../faults/conditions'
 import type { Accepted } from '../../shared/api/contract'
 import type { WorkloadView } from '../../shared/model/load'
+import type { Consistency } from '../../shared/ring/consistency'
 import type { Id, IdSpace } from '../../shared/ring/ids'
 import type { VirtualNode } from '../../shared/ring/machines'
 import type { NodeState } from '../../shared/model/types'
@@ -44,9 +45,12 @@ export interface ScenarioDriver {
   actOnMachine(act: NodeAct, machine: string): Promise<void>
   /** Resolves when the node has completed another stabilization round. */
   stabilized(id: Id): Promise<void>
-  /** `ttlMs` 0 means no expiry. `from` is the node that gets the request; null picks any. */
-  put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void>
-  remove(key: string, from: Id | null): Promise<void>
+  /**
+   * `ttlMs` 0 means no expiry. `from` is the node that gets the request; null picks any. `consistency` defaults to the
+   * scenario's.
+   */
+  put(key: string, value: string, ttlMs: number, from: Id | null, consistency?: Consistency): Promise<void>
+  remove(key: string, from: Id | null, consistency?: Consistency): Promise<void>
   get(key: string): Promise<string | null>
   owner(key: string): Promise<Id>
   /** Looks up an id, starting at the node `from`. */
@@ -67,6 +71,8 @@ export interface ScenarioDriver {
   clearFaults(which?: readonly Fault[]): Promise<void>
   decide(order: HeldOrder): Promise<void>
   clock(act: 'pause' | 'run' | 'step' | number): Promise<void>
+  /** Makes each message take as long as in slow motion, or no longer. */
+  slowMessages(isOn: boolean): Promise<void>
 }
 
 /** The id width of a file that names none. */

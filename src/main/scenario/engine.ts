@@ -1,23 +1,32 @@
 /** Plays a scenario through a driver, step by step, and checks the expectations of each step. */
 import { isLasting, renamed, wordsOf } from '../../shared/model/condition'
 import { FLAPPING, presetFaults, renamedFault } from '../../shared/model/fault'
-import { type Id, idSpace, parseId, toId } from '../../shared/ring/ids'
-import { DEFAULT_SUCCESSORS } from '../../shared/ring/limits'
+import { type Id, idSpace, parseId } from '../../shared/ring/ids'
 import { type Order, partsOf, placed as withNodes } from '../../shared/model/services/registry'
 import type { RaftAnswer } from '../../shared/model/services/raft'
-import { assignVirtualNodes, machineNumber, type VirtualNode } from '../../shared/ring/machines'
+import { machineNumber } from '../../shared/ring/machines'
 import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import { DEAD_STATES } from '../../shared/model/types'
 import { messageOf } from '../../shared/util/errors'
 import { holds } from '../faults/conditions'
 import type { FaultRequest } from '../faults/schedule'
-import { SeededRandom } from '../faults/seeded-random'
+import type { SeededRandom } from '../faults/seeded-random'
+import { Background, type Moved } from './background'
 import { checkFound, unmetExpectations } from './expect'
 import type { Film } from './film'
-import { listOf, lowered, capacityError, resolve, resolveAll, type NamedRing } from './names'
+import { freshIds, placed, randomOf, startIds } from './ids'
+import { listOf, lowered, resolve, resolveAll, type NamedRing } from './names'
 import { RandomNodes } from './random-nodes'
 import { DEFAULT_BITS, DEFAULT_WITHIN_MS, type NodeAct, type ScenarioDriver, type Written } from './driver'
 
 const ACTS: readonly NodeAct[] = ['crash', 'hang', 'resume', 'leave', 'restart']
+
+/** For the actions that take time, the states of a node in which they have begun. */
+const HAS_BEGUN: Partial<Record<NodeAct | 'add', Moved['hasBegun']>> = {
+  add: (state) => state !== undefined,
+  restart: (state) => state !== undefined && !DEAD_STATES.includes(state),
+  leave: (state) => state !== 'running'
+}
 
 interface Progress {
   step: number
@@ -44,6 +53,8 @@ export interface Meter {
   end(): Promise<void>
 }
 
+type WriteOptions = Pick<ScenarioStep, 'ttlSeconds' | 'consistency'> & { from?: Id | null }
+
 interface RunResult {
   readonly outcome: 'passed' | 'failed' | 'cancelled'
   /** One message per failure, with the step number (from 1). */
@@ -66,6 +77,7 @@ export class Engine {
   readonly #random: SeededRandom
   readonly #randomNodes: RandomNodes
   readonly #film: Film | null
+  readonly #background: Background
   #guide: Guide | null = null
   #meter: Meter | null = null
   #caption = ''
@@ -86,6 +98,7 @@ export class Engine {
     this.#driver = actingWhile(driver, () => !this.#isCancelled)
     this.#onProgress = onProgress
     this.#film = film
+    this.#background = new Background(this.#driver)
     this.#random = randomOf(scenario)
     this.#randomNodes = new RandomNodes(scenario.seed)
     this.#started = startIds(scenario, this.#random)
@@ -116,6 +129,7 @@ export class Engine {
     const failures = await Promise.race([this.#playAll(), cancelled])
     if (meter !== null) await meter.end()
     await driver.clearFaults().catch((cause: unknown) => failures.push(`clear faults: ${messageOf(cause)}`))
+    await driver.slowMessages(false).catch((cause: unknown) => failures.push(`end slow messages: ${messageOf(cause)}`))
     await driver.endLoad().catch((cause: unknown) => failures.push(`end the load: ${messageOf(cause)}`))
     const broken = (this.#scenario.throughout ?? []).filter((name) => driver.broken().has(name))
     failures.push(...broken.map((name) => `throughout: ${name} was violated`))
@@ -135,9 +149,12 @@ export class Engine {
         this.#onProgress({ step: i, caption: this.#caption })
         this.#captureFrame()
         const errors = await this.#play(step).catch((cause: unknown) => [messageOf(cause)])
-        this.#captureFrame(errors.length > 0)
-        if (errors.length > 0) return errors.map((error) => `step ${i + 1}: ${error}`)
+        const failures = [...this.#background.failures, ...errors.map((error) => `step ${i + 1}: ${error}`)]
+        this.#captureFrame(failures.length > 0)
+        if (failures.length > 0) return failures
       }
+      await this.#background.end()
+      if (this.#background.failures.length > 0) return [...this.#background.failures]
       await this.#awaitReader(true)
       return []
     } catch (cause) {
@@ -183,8 +200,9 @@ export class Engine {
     if (this.#meter !== null && this.#step === 1) await this.#meter.begin()
     if (waited !== null) return [waited]
     if (step.caption !== undefined) this.#announce(step.caption)
+    if (step.slowMessages !== undefined) await this.#driver.slowMessages(step.slowMessages)
     await this.#nodes(step)
-    await this.#keys(step)
+    await this.#finish(step, this.#keys(step))
     if (step.load !== undefined)
       await this.#driver.load({ ...step.load, from: step.load.from?.map((name) => resolve(name, this.ring)) })
     await this.#faults(step)
@@ -192,6 +210,18 @@ export class Engine {
     if (step.clock !== undefined) await this.#driver.clock(step.clock)
     if (step.expect === undefined) return []
     return unmetExpectations(step.expect, this, this.#driver)
+  }
+
+  /** Waits until an action has finished or, if its step does not wait, has begun. */
+  #finish({ wait }: ScenarioStep, action: Promise<void>, node?: Moved): Promise<void> {
+    return wait === false ? this.#background.start(this.#step, action, node) : action
+  }
+
+  #act(step: ScenarioStep, act: NodeAct | 'add', id: Id): Promise<void> {
+    if (act === 'crash') this.#background.crashed.push(id)
+    const action = act === 'add' ? this.#driver.add(id) : this.#driver.act(act, id)
+    const hasBegun = HAS_BEGUN[act]
+    return hasBegun === undefined ? action : this.#finish(step, action, { id, hasBegun })
   }
 
   /** A caption describes its step, so it appears only once the step is due. */
@@ -231,9 +261,12 @@ export class Engine {
     if (typeof step.add === 'number' && step.places !== undefined)
       this.#added.push(...(await driver.addMachines(step.add, step.places)))
     else if (step.add !== undefined) {
-      const ids = typeof step.add === 'number' ? this.#freshIds(step.add) : step.add.map((id) => this.#wholeId(id))
+      const ids =
+        typeof step.add === 'number'
+          ? freshIds(this.#scenario, ring.all(), step.add, this.#random)
+          : step.add.map((id) => this.#wholeId(id))
       this.#added.push(...ids)
-      await Promise.all(ids.map((id) => driver.add(id)))
+      await Promise.all(ids.map((id) => this.#act(step, 'add', id)))
     }
     for (const act of ACTS) {
       const names = listOf(step[act]).map(lowered)
@@ -241,11 +274,14 @@ export class Engine {
       const ids = new Set(names.filter((name) => !machines.includes(name)).map((name) => resolve(name, ring)))
       const chosen = act === 'crash' ? this.crashing : this.#randomNodes.choose(step, act, driver.nodes())
       await Promise.all([
-        ...[...ids, ...chosen].map((id) => driver.act(act, id)),
-        ...machines.map((machine) => driver.actOnMachine(act, machine))
+        ...[...ids, ...chosen].map((id) => this.#act(step, act, id)),
+        ...machines.map((machine) => {
+          const action = driver.actOnMachine(act, machine)
+          return act in HAS_BEGUN ? this.#finish(step, action) : action
+        })
       ])
     }
-    if (step.order !== undefined) await this.#order(step.order)
+    if (step.order !== undefined) await this.#finish(step, this.#order(step.order))
     for (const name of listOf(step.stabilize)) await driver.stabilized(resolve(name, ring))
   }
 
@@ -261,11 +297,13 @@ export class Engine {
 
   async #keys(step: ScenarioStep): Promise<void> {
     const from = step.from === undefined ? null : resolve(step.from, this.ring)
-    if (step.generate !== undefined) await this.#generate(step.generate, step.valueBytes, from)
-    for (const [key, value] of Object.entries(step.put ?? {})) await this.#put(key, value, step.ttlSeconds, from)
+    const { consistency } = step
+    if (step.generate !== undefined) await this.#generate(step.generate, step.valueBytes, { from, consistency })
+    for (const [key, value] of Object.entries(step.put ?? {}))
+      await this.#put(key, value, { from, consistency, ttlSeconds: step.ttlSeconds })
     for (const key of step.delete ?? [])
       await this.#timed(async () => {
-        await this.#driver.remove(key, from)
+        await this.#driver.remove(key, from, consistency)
         this.written.values.set(key, null)
       })
   }
@@ -303,14 +341,14 @@ export class Engine {
     return { ...held, from: end(from), to: end(to) }
   }
 
-  async #generate(count: number, bytes = 0, from: Id | null = null): Promise<void> {
+  async #generate(count: number, bytes = 0, options: WriteOptions = {}): Promise<void> {
     const first = this.written.values.size + 1
-    for (let i = first; i < first + count; i++) await this.#put(...generated(i, bytes), 0, from)
+    for (let i = first; i < first + count; i++) await this.#put(...generated(i, bytes), options)
   }
 
-  #put(key: string, value: string, ttlSeconds = 0, from: Id | null = null): Promise<void> {
+  #put(key: string, value: string, { ttlSeconds = 0, from = null, consistency }: WriteOptions = {}): Promise<void> {
     return this.#timed(async () => {
-      await this.#driver.put(key, value, Math.ceil(ttlSeconds * 1000), from)
+      await this.#driver.put(key, value, Math.ceil(ttlSeconds * 1000), from, consistency)
       // A key that will expire is not expected to be read back.
       if (ttlSeconds === 0) this.written.values.set(key, value)
       else this.written.values.delete(key)
@@ -326,47 +364,11 @@ export class Engine {
   #wholeId(text: string): Id {
     return parseId(idSpace(this.#scenario.settings.bits ?? DEFAULT_BITS), text)
   }
-
-  #freshIds(count: number): Id[] {
-    const space = idSpace(this.#scenario.settings.bits ?? DEFAULT_BITS)
-    const taken = new Set(this.ring.all())
-    const error = capacityError(space.bits, taken.size, count)
-    if (error !== null) throw new Error(error)
-    const ids: Id[] = []
-    while (ids.length < count) {
-      const id = toId(space, anyNumber(this.#random) % (1n << BigInt(space.bits)))
-      if (taken.has(id)) continue
-      taken.add(id)
-      ids.push(id)
-    }
-    return ids
-  }
 }
 
 const generated = (i: number, bytes = 0): [key: string, value: string] => [`key:${i}`, `value ${i}`.padEnd(bytes, '.')]
 
 const LIVE: ReadonlySet<string> = new Set(['joining', 'running', 'leaving'])
-
-/** The ids of the initial ring, clockwise: those in the file, or evenly spread with random jitter. */
-export function startIds(scenario: Scenario, random = randomOf(scenario)): Id[] {
-  const { settings, places = 1 } = scenario
-  const space = idSpace(settings.bits ?? DEFAULT_BITS)
-  if (typeof scenario.nodes !== 'number') return scenario.nodes.map((id) => parseId(space, id)).sort()
-  const nodes = scenario.nodes * places
-  const error = capacityError(space.bits, 0, nodes)
-  if (error !== null) throw new Error(error)
-  const size = 1n << BigInt(space.bits)
-  // Each id lies in the first half of its share of the circle, so the ids are distinct and the arcs differ.
-  const share = size / BigInt(nodes)
-  const shift = share > 1n ? share / 2n : 1n
-  return Array.from({ length: nodes }, (_, i) => toId(space, BigInt(i) * share + (anyNumber(random) % shift))).sort()
-}
-
-/** The initial nodes, assigned to machines. */
-function placed({ places = 1, settings }: Scenario, ids: readonly Id[], random: SeededRandom): readonly VirtualNode[] {
-  if (places === 1) return ids.map((id) => ({ id }))
-  return assignVirtualNodes(ids, places, settings.successors ?? DEFAULT_SUCCESSORS, () => random.next())
-}
 
 /** Wraps a driver so that its methods throw once `isOn` is false, which ends a step in progress at its next call. */
 function actingWhile(driver: ScenarioDriver, isOn: () => boolean): ScenarioDriver {
@@ -380,12 +382,4 @@ function actingWhile(driver: ScenarioDriver, isOn: () => boolean): ScenarioDrive
       }
     }
   })
-}
-
-const randomOf = ({ seed }: Scenario): SeededRandom => new SeededRandom(`${seed}/scenario`)
-
-function anyNumber(random: SeededRandom): bigint {
-  let value = 0n
-  for (let i = 0; i < 5; i++) value = (value << 32n) | BigInt(Math.floor(random.next() * 2 ** 32))
-  return value
 }

@@ -30,6 +30,8 @@ export interface LabClient {
   subscribe(listener: (update: Update) => void): () => void
   /** Sets the RPC timeout of the temporary ring. The command `settings.set` would save it as the user's own. */
   setTemporaryTimeout(rpcTimeoutMs: number): Promise<void>
+  /** Makes messages take as long as in slow motion. The command `clock.slow` would also slow the clock. */
+  setSlowMessages(isOn: boolean): Promise<void>
 }
 
 /** Polling interval, ms. */
@@ -161,15 +163,14 @@ export class LabDriver implements ScenarioDriver {
     if (!made) throw new Error(`node did not stabilize within ${START_LIMIT_MS} ms: ${id}`)
   }
 
-  async put(key: string, data: string, ttlMs: number, node: Id | null): Promise<void> {
-    const consistency = this.#consistency
+  async put(key: string, data: string, ttlMs: number, node: Id | null, consistency = this.#consistency): Promise<void> {
     const from = node === null ? {} : { from: node }
     const ttl = ttlMs === 0 ? {} : { ttlSeconds: ttlMs / 1000 }
     await this.#call('key.put', { key, value: { encoding: 'utf8', data }, consistency, ...ttl, ...from })
   }
 
-  async remove(key: string, node: Id | null): Promise<void> {
-    await this.#call('key.delete', { key, consistency: this.#consistency, ...(node === null ? {} : { from: node }) })
+  async remove(key: string, node: Id | null, consistency = this.#consistency): Promise<void> {
+    await this.#call('key.delete', { key, consistency, ...(node === null ? {} : { from: node }) })
   }
 
   async get(key: string): Promise<string | null> {
@@ -244,6 +245,10 @@ export class LabDriver implements ScenarioDriver {
     if (act === 'step') await this.#call('clock.step', {})
     else if (typeof act === 'number') await this.#call('clock.set', { rate: act, paused: false })
     else await this.#call('clock.set', { paused: act === 'pause' })
+  }
+
+  async slowMessages(isOn: boolean): Promise<void> {
+    if (!this.#isClosed && this.#ring !== 'replaced') await this.#lab.setSlowMessages(isOn)
   }
 
   async #call<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {

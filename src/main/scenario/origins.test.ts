@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { playSimulated } from '../cli/commands/scenario-run'
 import { VirtualLab } from '../lab/virtual-lab'
-import { startIds } from './engine'
+import { startIds } from './ids'
 import { readScenario } from './read'
 
 test.each([{ generate: 8 }, { put: { a: '1', b: '2', c: '3' } }, { delete: ['a', 'b', 'c'] }])(

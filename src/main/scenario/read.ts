@@ -4,6 +4,7 @@ import { faultsError, nodesOf } from '../../shared/model/fault'
 import { idSpace, isId, parseId } from '../../shared/ring/ids'
 import { MAX_NODES } from '../../shared/ring/limits'
 import {
+  canOverlap,
   type Expectation,
   type Scenario,
   SCENARIO_VERSION,
@@ -101,6 +102,10 @@ function check(scenario: Scenario, report: Report): void {
     if (step.ttlSeconds !== undefined && step.put === undefined) report([...at, 'ttlSeconds'], 'nothing is put')
     if (step.valueBytes !== undefined && step.generate === undefined)
       report([...at, 'valueBytes'], 'nothing is generated')
+    if (step.consistency !== undefined && (step.put ?? step.delete ?? step.generate) === undefined)
+      report([...at, 'consistency'], 'nothing is written')
+    if (step.wait === false && !canOverlap(step))
+      report([...at, 'wait'], step.places === undefined ? 'nothing to wait for' : 'adding machines always waits')
     hasLoad ||= step.load !== undefined
     if (step.expect?.load !== undefined && !hasLoad)
       report([...at, 'expect', 'load'], 'no load was started before, so this can never be checked')

@@ -8,6 +8,7 @@ import { parkedRingText } from '../state/text/parked-ring'
 import { sendRequest } from '../state/queries/session'
 import { chooseJsonFile } from './file'
 import { readOnlyReason, windowStore } from '../state/window/lab'
+import { IS_VIEWER } from '../state/window/viewer'
 import { failureMessage, requestOrToast } from './lab'
 import { returnToParkedRing } from './parked-ring'
 import { IS_IN_TAB } from '../ui/runtime'
@@ -72,14 +73,18 @@ function isUnsaved(): boolean {
   return text !== savedText && text.trim() !== ''
 }
 
-const isRecording = (): boolean => windowStore.get().live.recordsActions === true
+/** Whether the lab is recording, or holds a recording that has ended. */
+function hasRecording(): boolean {
+  const { recordsActions, hasEndedRecording } = windowStore.get().live
+  return recordsActions === true || hasEndedRecording === true
+}
 
 /** Makes closing the window ask first if that would lose a scenario, until the returned function is called. */
 export function guardScenario(): () => void {
   const type = isDesktop() ? QUIT_EVENT : 'beforeunload'
   const object = (event: Event): void => {
     // A served lab goes on recording without its window.
-    if (isUnsaved() || (isRecording() && (IS_IN_TAB || isDesktop()))) event.preventDefault()
+    if (isUnsaved() || (hasRecording() && (IS_IN_TAB || isDesktop()))) event.preventDefault()
   }
   addEventListener(type, object)
   return () => removeEventListener(type, object)
@@ -190,12 +195,21 @@ function returnIfEnded(): void {
 }
 windowStore.subscribe(returnIfEnded)
 
+let wasRecording = false
+windowStore.subscribe(() => {
+  const { recordsActions = false, hasEndedRecording } = windowStore.get().live
+  const hasJustEnded = wasRecording && hasEndedRecording === true
+  wasRecording = recordsActions
+  if (hasJustEnded && !IS_VIEWER)
+    toast('warn', 'The recording of your actions has ended, because the ring was replaced. Open it under Scenarios.')
+})
+
 /** Ends the run and clears its faults. */
 export const stopScenario = (): void => void requestOrToast('scenario.stop', {})
 
 /** Starts or stops recording the user's actions. On stopping, the scenario appears in the editor. */
 export function toggleRecording(): void {
-  if (isRecording()) confirmReplacing(() => setRecording(false))
+  if (hasRecording()) confirmReplacing(() => setRecording(false))
   else void setRecording(true)
 }
 

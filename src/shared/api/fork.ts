@@ -50,7 +50,7 @@ export const forkRequestSchema = z.object({
   acts: z.array(act).max(MAX_FORK_ACTS).default([]),
   /** Faults in addition to those of the moment; they last for the whole fork. */
   faults: z.array(faultSchema).max(MAX_FAULTS_AT_ONCE).default([]),
-  /** Whether to replay what happened to nodes after the moment. */
+  /** Whether to replay what happened to nodes and faults after the moment. */
   again: z.boolean().default(true),
   /** The recording that contains the moment; by default, the live one. */
   of: z.string().max(64).optional()
@@ -82,6 +82,10 @@ export const forkResult = z.strictObject({
   changed: forkRun,
   /** The acts replayed from the recording, in both runs. */
   again: z.array(act.extend({ afterMs: ms }).strict()),
+  /** How many recorded faults begin or end in the runs; absent if none does. */
+  faultsAgain: count.optional(),
+  /** The faults and actions that the runs cannot repeat, in words; absent if there are none. */
+  omitted: z.array(z.string()).optional(),
   /** Services that ran in the recording but not in the fork; absent if there were none. */
   leftOut: z.array(z.enum(SERVICES)).optional()
 })

@@ -109,6 +109,10 @@ const stepSchema = z.strictObject({
   withinMs: ms.optional(),
   /** The caption shown while the step runs. */
   caption: z.string().min(1).max(280).optional(),
+  /** With false, the next step does not wait for this one's joins, leaves, order and writes to finish. */
+  wait: z.boolean().optional(),
+  /** Whether each message takes 50 ms from now on, as in slow motion. A `clock` step also ends that. */
+  slowMessages: z.boolean().optional(),
 
   /** Adds a number of nodes, or one at each of these ids. They are named a0, a1, … */
   add: z.union([z.int().min(1).max(MAX_NODES), z.array(z.string().regex(/^[0-9a-f]{1,40}$/)).min(1)]).optional(),
@@ -133,6 +137,8 @@ const stepSchema = z.strictObject({
   delete: z.array(z.string().min(1)).min(1).optional(),
   /** The node at which the step's writes start; by default, any node. */
   from: nodeName.optional(),
+  /** The consistency level of the step's writes; by default, that of `settings`. */
+  consistency: z.enum(CONSISTENCIES).optional(),
   /** Generates this many keys, starting at `key:1`, with one value each. */
   generate: z.int().min(1).max(MAX_BULK_KEYS).optional(),
   /** The size of generated values. */
@@ -222,6 +228,20 @@ export const scenarioSchema = z.strictObject({
 
 export type Scenario = z.output<typeof scenarioSchema>
 export type ScenarioStep = Scenario['steps'][number]
+
+/** Whether a step has an action that takes time, and that `"wait": false` lets go on. */
+export const canOverlap = ({
+  add,
+  places,
+  leave,
+  restart,
+  order,
+  generate,
+  put,
+  delete: deleted
+}: ScenarioStep): boolean =>
+  places === undefined && (add ?? leave ?? restart ?? order ?? generate ?? put ?? deleted) !== undefined
+
 export type Expectation = z.output<typeof expectSchema>
 
 const text = z.string().max(MAX_SCENARIO_CHARS)

@@ -31,6 +31,7 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     breaks: batch.breaks ?? state.breaks,
     scenario: batch.scenario ?? state.scenario,
     ...(batch.recordsActions === undefined ? {} : { recordsActions: batch.recordsActions }),
+    ...(batch.hasEndedRecording === undefined ? {} : { hasEndedRecording: batch.hasEndedRecording }),
     workload: batch.workload ?? state.workload,
     settings: batch.settings ?? state.settings,
     keys: batch.keys ?? state.keys,

@@ -16,6 +16,9 @@ export const MAX_SLOW_NODES = 64
 /** The RPC timeout in slow motion: a call keeps its slack after the round trip, and has the time for a nested call. */
 export const slowRpcTimeoutMs = (rpcTimeoutMs: number): number => Math.max(rpcTimeoutMs, 4 * FLIGHT_MS) + 2 * FLIGHT_MS
 
+/** The clock on which a replay repeats slow motion. */
+export const SLOW_MESSAGES: ClockView = { rate: 1, paused: false, slowMessages: true }
+
 /** The slow time at a lab time. */
 export function slowTimeAt({ atMs, slowMs, speed }: SlowView, labMs: number): number {
   return slowMs + Math.max(0, labMs - atMs) * speed

@@ -1,5 +1,7 @@
 /** Connects the lab to a host's fault table: applies the lab's faults and watches, and reports what the table sees. */
 import type { Decision } from '../../../shared/model/held-messages'
+import type { SlowView } from '../../../shared/model/schemas/slow-motion'
+import { FLIGHT_MS } from '../../../shared/model/slow-motion'
 import type { FaultableMessage } from '../../faults/message'
 import type { FaultTable } from '../../faults/table'
 import { Lifetime } from '../time/lifetime'
@@ -44,7 +46,7 @@ export class HostFaults {
 
   /** Sets the nodes' clock. */
   setClock(request: ClockRequest): void {
-    const { rate, paused, slow } = request
+    const { rate, paused, slow = request.slowMessages && this.#atFullSpeed() } = request
     if (slow !== undefined) {
       this.slowMotion.follow(slow, request)
       return this.#untilSlowed.end('slow motion has begun')
@@ -52,6 +54,12 @@ export class HostFaults {
     this.slowMotion.end()
     this.#factory.clock.setRate(rate, paused)
     if (this.#untilSlowed.isOver) this.#untilSlowed = new Lifetime()
+  }
+
+  /** Slow motion at full speed: the nodes see its delays and timeouts, but their clock is not slowed. */
+  #atFullSpeed(): SlowView {
+    const atMs = this.#factory.clock.now() + this.#clockAtMs()
+    return { messageMs: FLIGHT_MS, automatic: false, sinceMs: atMs, atMs, slowMs: 0, speed: 1 }
   }
 
   /** Settles like `work`, but rejects with LabFailure `cancelled` once slow motion holds it up. */

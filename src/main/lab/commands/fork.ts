@@ -11,6 +11,7 @@ import type { BulkEntry } from '../../host/protocol/operations'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { Commands } from './types'
 import { actsIn } from '../fork/acts'
+import { faultsIn } from '../fork/faults'
 import type { ForkKey } from '../fork/fork'
 import { realRunOf } from '../fork/real-run'
 import type { LabContext } from '../lab-context'
@@ -59,6 +60,8 @@ async function runFork(
   const named = faults.map((fault) => renamedFault(fault, (node) => findNode(known, node).id))
   const { run, events, switches, endedAtMs } = await realRunOf(source.recording, state, atMs, forMs)
   const happened = again ? actsIn(events, state.seq, atMs).slice(0, MAX_FORK_ACTS * 8) : []
+  const views = run.batches.flatMap((batch) => batch.faults ?? [])
+  const { faults: recordedFaults, omitted } = faultsIn(run.state, again ? events : [], views)
   const joins = [...happened, ...acts].filter((act) => act.do === 'join').length
   if (known.size + joins > MAX_NODES)
     throw new LabFailure('invalid', `too many nodes: ${known.size + joins} (limit ${MAX_NODES})`)
@@ -73,9 +76,26 @@ async function runFork(
     return bare
   })
   const from = { ...run.state, nodes }
-  const fork = { state: from, keys, again: happened, switches, settings, acts, faults: named, seed, forMs }
-  const result = { real, ...(await lab.forker.read('fork', fork)) }
-  return leftOut.length === 0 ? result : { ...result, leftOut }
+  const fork = {
+    state: from,
+    keys,
+    again: happened,
+    recordedFaults,
+    switches,
+    settings,
+    acts,
+    faults: named,
+    seed,
+    forMs
+  }
+  const faultsAgain = recordedFaults.filter(({ fromMs, toMs }) => (fromMs ?? toMs) !== null).length
+  return {
+    real,
+    ...(await lab.forker.read('fork', fork)),
+    ...(faultsAgain === 0 ? {} : { faultsAgain }),
+    ...(omitted.length === 0 ? {} : { omitted }),
+    ...(leftOut.length === 0 ? {} : { leftOut })
+  }
 }
 
 function keyOf({ key, id, encoding, value, version, expiresAt, deleted, holders }: SnapshotRecord): ForkKey {

@@ -63,16 +63,23 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
     'scenario.record': async ({ on }) => {
       const watcher = lab.scenarioRecording.watcher
       if (on) {
-        if (watcher !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
-        if (model.live().length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
-        lab.scenarioRecording.watcher = new ActionWatcher(lab)
-        model.setRecordsActions(true)
+        if (watcher !== null) {
+          const ended = 'an ended recording has not been fetched: send scenario.record with on: false'
+          throw new LabFailure(
+            'conflict',
+            model.state().hasEndedRecording ? ended : 'scenario is already being recorded'
+          )
+        }
+        if (model.live().length === 0 || lab.ring.signal.aborted)
+          throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
+        lab.scenarioRecording.watcher = new ActionWatcher(lab, () => model.setActionRecording('ended'))
+        model.setActionRecording('on')
         await lab.scenarioRecording.watcher.started
         return { recording: true, text: null }
       }
       if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
       lab.scenarioRecording.watcher = null
-      model.setRecordsActions(false)
+      model.setActionRecording('off')
       return { recording: false, ...(await watcher.finish()) }
     }
   }

@@ -40,7 +40,8 @@ export function actsIn(events: readonly Recorded[], afterSeq: number, fromMs: nu
   return acts
 }
 
-function actOf(before: NodeState | null, after: NodeState): ForkAct['do'] | null {
+/** The action that a change of a node's state shows, if any. */
+export function actOf(before: NodeState | null, after: NodeState): ForkAct['do'] | null {
   if (after === 'crashed') return 'crash'
   if (after === 'hung') return 'hang'
   if (after === 'leaving') return 'leave'

@@ -2,7 +2,6 @@
  * One run of a fork: the lab's own model, fault controller and host, on virtual time, starting from a recorded moment.
  * It emits the same batches as the live lab, so windows can show it like one.
  */
-import type { Fault } from '../../../shared/model/fault'
 import type { ForkAct, ForkRun } from '../../../shared/api/fork'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import type { LabEvent } from '../../../shared/model/events'
@@ -16,8 +15,7 @@ import {
   type NodeView
 } from '../../../shared/model/types'
 import { survivingKeysOf } from '../../../shared/model/figures'
-import { FLIGHT_MS } from '../../../shared/model/slow-motion'
-import type { FaultRequest } from '../../faults/schedule'
+import { SLOW_MESSAGES } from '../../../shared/model/slow-motion'
 import { StoreBudget } from '../../host/keys/store-budget'
 import { virtualPlatform } from '../../host/platform/memory'
 import { PlatformHost } from '../../host/platform-host'
@@ -28,7 +26,8 @@ import { FaultController } from '../fault-controller'
 import { PartitionKeys } from '../health/partition-keys'
 import { HostClient } from '../host-client'
 import { LabModel } from '../state/model'
-import type { SlowSwitch } from './real-run'
+import type { ForkFault } from './faults'
+import type { ForkSwitch } from './real-run'
 import { startOf } from './start'
 
 export interface ForkSetup {
@@ -36,8 +35,8 @@ export interface ForkSetup {
   settings: LabSettings
   records: RecordedRing['records']
   acts: ForkAct[]
-  switches: SlowSwitch[]
-  faults: readonly (Pick<FaultRequest, 'title' | 'flap'> & { what: Fault })[]
+  switches: ForkSwitch[]
+  faults: readonly ForkFault[]
   seed: number
   forMs: number
 }
@@ -69,7 +68,20 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
   // Nothing needs closing: the run ends when its time stops.
   void new PartitionKeys(model, host)
 
-  await time.run(placeRing(host, connection, faults, setup))
+  /** The fork's names of the faults that have begun. */
+  const names = new Map<ForkFault, Promise<string | undefined>>()
+  const begin = async (fault: ForkFault): Promise<void> => {
+    const { what, title, flap } = fault
+    const name = faults.set({ faults: [what], title, flap }).then(([set]) => set?.fault)
+    names.set(fault, name)
+    await name
+  }
+  const end = async (fault: ForkFault): Promise<void> => {
+    const name = await names.get(fault)
+    await faults.clear((one) => one.fault === name)
+  }
+
+  await time.run(placeRing(host, connection, faults, setup, begin))
   await host.call('sync', {})
   view.isPlaced = true
   const { nodes, health, keys, density, copies, faults: shown, seq: firstSeq } = model.state()
@@ -80,7 +92,11 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
     if (update.kind === 'batch') batches.push(update)
   })
   for (const { afterMs, isSlow } of setup.switches)
-    time.deadline(afterMs, () => void setSlow(isSlow, host, model.atMs()))
+    time.deadline(afterMs, () => void host.call('clock', isSlow ? SLOW_MESSAGES : { rate: 1, paused: false }))
+  for (const fault of setup.faults) {
+    if (fault.fromMs !== null) time.deadline(fault.fromMs, () => void begin(fault))
+    if (fault.toMs !== null) time.deadline(fault.toMs, () => void end(fault))
+  }
   // An act that the node's state does not allow is skipped.
   for (const act of setup.acts) time.deadline(act.afterMs, () => void perform(act, host, model).catch(() => undefined))
   await time.pass(setup.forMs)
@@ -92,17 +108,12 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
   return { ...run, survivingKeys: survivingKeysOf(run, atStart, records) }
 }
 
-/** Slow motion at full speed: the nodes see the same network and timeouts as they did in the recording. */
-function setSlow(isSlow: boolean, host: HostClient, atMs: number): Promise<unknown> {
-  const slow = { messageMs: FLIGHT_MS, automatic: false, sinceMs: atMs, atMs, slowMs: 0, speed: 1 }
-  return host.call('clock', { rate: 1, paused: false, ...(isSlow && { slow }) })
-}
-
 async function placeRing(
   host: HostClient,
   connection: PlatformHost,
   faults: FaultController,
-  setup: ForkSetup
+  setup: ForkSetup,
+  begin: (fault: ForkFault) => Promise<void>
 ): Promise<void> {
   const { state, records, settings, seed } = setup
   const { nodes, ...ring } = startOf(state, records, settings)
@@ -110,7 +121,7 @@ async function placeRing(
   await host.call('recall', { nodes: nodes.filter(isDead) })
   await connection.place({ ...ring, nodes: nodes.filter((node) => !isDead(node)) })
   await faults.setSeed(seed)
-  for (const { what, title, flap } of setup.faults) await faults.set({ faults: [what], title, flap })
+  for (const fault of setup.faults) if (fault.fromMs === null) await begin(fault)
   for (const { id: node, state: was } of nodes) {
     if (was === 'hung') await host.call('hang', { node })
     if (was === 'leaving') host.call('leave', { node, abandonKeys: false }).catch(() => undefined)

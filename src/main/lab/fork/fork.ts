@@ -1,11 +1,11 @@
 /** Runs a fork: the same ring twice from the same seed, once unchanged and once with the user's changes. */
 import type { ForkAct, ForkResult } from '../../../shared/api/fork'
 import type { Id } from '../../../shared/ring/ids'
-import { isForkable } from '../../../shared/api/fork'
-import type { Fault } from '../../../shared/model/fault'
+import { type Fault, targetOf } from '../../../shared/model/fault'
 import type { LabSettings, LabState } from '../../../shared/model/types'
+import type { ForkFault } from './faults'
 import { type ForkSetup, runFrom } from './fork-run'
-import type { SlowSwitch } from './real-run'
+import type { ForkSwitch } from './real-run'
 
 /** A key as the fork's thread receives it, without its value. */
 export interface ForkKey {
@@ -24,7 +24,8 @@ export interface ForkPlan {
   state: LabState
   keys: ForkKey[]
   again: ForkAct[]
-  switches: SlowSwitch[]
+  recordedFaults: ForkFault[]
+  switches: ForkSwitch[]
   settings: Partial<LabSettings>
   acts: ForkAct[]
   /** These name nodes by their full ids. */
@@ -35,16 +36,18 @@ export interface ForkPlan {
 
 /** Both runs of a plan. The same plan gives the same runs. */
 export async function runFork(plan: ForkPlan): Promise<Omit<ForkResult, 'real'>> {
-  const { state, keys, again, switches, settings, acts, faults, seed, forMs } = plan
+  const { state, keys, again, recordedFaults, switches, settings, acts, faults, seed, forMs } = plan
   const records = keys.map(recordOf)
-  const before = state.faults.filter(({ state: phase, what }) => phase === 'on' && isForkable(what))
+  // A recorded fault would replace one of the user's that has the same target, and then end it.
+  const targets = new Set(faults.map(targetOf))
+  const others = recordedFaults.filter(({ what }) => !targets.has(targetOf(what)))
   const base = { state, records, switches, seed, forMs }
-  const same = await runFrom({ ...base, settings: state.settings, acts: again, faults: before })
+  const same = await runFrom({ ...base, settings: state.settings, acts: again, faults: recordedFaults })
   const changed = await runFrom({
     ...base,
     settings: { ...state.settings, ...settings },
     acts: [...again, ...acts].sort((a, b) => a.afterMs - b.afterMs),
-    faults: [...before, ...faults.map((what) => ({ what }))]
+    faults: [...others, ...faults.map((what) => ({ what, flap: null, fromMs: null, toMs: null }))]
   })
   return { same, changed, again }
 }

@@ -2,20 +2,21 @@
 import type { ForkRun } from '../../../shared/api/fork'
 import { isReset } from '../../../shared/model/episodes'
 import { type Recorded, TRAFFIC_TYPES } from '../../../shared/model/events'
-import { clockAfter, lagsAfter, type NodeClock, nodeMsBetween } from '../../../shared/model/node-clock'
+import { lagsAfter } from '../../../shared/model/node-clock'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import { withoutSlowMotion } from '../../../shared/model/slow-motion'
 import type { LabState } from '../../../shared/model/types'
 import type { Recording } from '../../recorder/recording'
 import { turn } from '../../util/pace'
+import { RunClock } from '../history/run-clock'
 
 /** How much lab time to read at once. */
 const PAGE_MS = 10_000
 /** How long before its effects a command may have been recorded. */
 const COMMAND_MS = 1000
 
-/** Slow motion is on or off from this time after the moment. */
-export interface SlowSwitch {
+/** Messages are slow, or no longer, from this time after the moment. */
+export interface ForkSwitch {
   afterMs: number
   isSlow: boolean
 }
@@ -24,7 +25,7 @@ export interface RealRun {
   run: ForkRun
   /** Its events, after those of the second before the moment. */
   events: Recorded[]
-  switches: SlowSwitch[]
+  switches: ForkSwitch[]
   /** The lab time at which it ends. */
   endedAtMs: number
 }
@@ -32,7 +33,7 @@ export interface RealRun {
 /** The `forMs` on the nodes' clock after the lab time `atMs`, whose state is `state`. It ends early with its ring. */
 export async function realRunOf(recording: Recording, state: LabState, atMs: number, forMs: number): Promise<RealRun> {
   const { batches: read, clock } = await readAfter(recording, state, atMs, forMs)
-  const timeOf = (labMs: number): number => (labMs <= atMs ? labMs : atMs + nodeMsBetween(clock, atMs, labMs))
+  const timeOf = (labMs: number): number => (labMs <= atMs ? labMs : atMs + clock.elapsedMs(labMs))
   const endMs = read.flatMap(({ events }) => events).find((one) => isReset(one) && one.atMs > atMs)?.atMs ?? Infinity
   const isWithin = (one: { atMs: number }): boolean => one.atMs < endMs && timeOf(one.atMs) <= atMs + forMs
   const eventsOf = ({ events }: Batch): Recorded[] =>
@@ -51,12 +52,9 @@ export async function realRunOf(recording: Recording, state: LabState, atMs: num
       rpcs: batch.rpcs - earlierCalls
     }
   })
-  const switches: SlowSwitch[] = []
-  for (const { clock: view, atMs: labMs } of [state, ...within]) {
-    const isSlow = view?.slow !== undefined
-    if (view !== undefined && isSlow !== (switches.at(-1)?.isSlow ?? false))
-      switches.push({ afterMs: Math.max(0, timeOf(view.slow?.sinceMs ?? labMs) - atMs), isSlow })
-  }
+  const switches = clock.switches
+    .filter(isWithin)
+    .map((one) => ({ afterMs: clock.elapsedMs(one.atMs), isSlow: one.isSlow }))
   const { flights: _flights, stabilizeAt: _times, ...recorded } = state
   const plain = withoutSlowMotion(state.clock)
   return {
@@ -73,14 +71,14 @@ async function readAfter(
   state: LabState,
   atMs: number,
   forMs: number
-): Promise<{ batches: Batch[]; clock: NodeClock }> {
+): Promise<{ batches: Batch[]; clock: RunClock }> {
   const lastMs = recording.info.toMs
   const pages: Batch[][] = []
-  let clock: NodeClock = state
-  for (let readMs = state.atMs; readMs < lastMs && nodeMsBetween(clock, atMs, readMs) <= forMs; readMs += PAGE_MS) {
+  const clock = new RunClock(state, atMs)
+  for (let readMs = state.atMs; readMs < lastMs && clock.elapsedMs(readMs) <= forMs; readMs += PAGE_MS) {
     const page = recording.batches(readMs, Math.min(readMs + PAGE_MS, lastMs), Infinity)
     pages.push(page)
-    clock = clockAfter(clock, page)
+    for (const batch of page) clock.add(batch)
     await turn()
   }
   return { batches: pages.flat(), clock }

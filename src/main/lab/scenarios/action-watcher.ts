@@ -3,7 +3,8 @@ import { traitsOf } from '../../../shared/api/commands'
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import { isLiveRecord, type SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { FaultView } from '../../../shared/model/fault'
-import { isIdealLevel } from '../../../shared/model/settled'
+import { inRingOrder } from '../../../shared/model/lab-state'
+import { type Depth, isSettled } from '../../../shared/model/settled'
 import type { NodeView } from '../../../shared/model/types'
 import type { Consistency } from '../../../shared/ring/consistency'
 import { nodeNamed } from '../../../shared/model/node-names'
@@ -13,8 +14,10 @@ import { failureOf } from '../../host/protocol/failure'
 import type { Timers } from '../../util/timers'
 import type { FaultController } from '../fault-controller'
 import type { HostCalls } from '../host-client'
-import { ScenarioRecorder } from './scenario-recorder'
-import { conditionSteps, downSteps, type Entry, renamedStep, type Seen } from './scenario-steps'
+import { type Action, ActionLog } from './action-log'
+import { NodeMoves } from './node-moves'
+import { type ActionTime, ScenarioRecorder } from './scenario-recorder'
+import { conditionSteps, downSteps, type Entry, faultStep, movesOf, renamedStep, type Seen } from './scenario-steps'
 import { type Records, TaskKeys, type Written } from './task-keys'
 import type { CurrentRing } from '../ring/current-ring'
 import { SAMPLE_PREFIX } from '../ring/ring-plan'
@@ -40,8 +43,13 @@ export class ActionWatcher {
   readonly #recorder: ScenarioRecorder
   readonly #consistency: Consistency
   readonly #unsubscribe: () => void
-  /** Keeps the steps in order while keys are being fetched. */
-  #queue: Promise<void> = Promise.resolve()
+  readonly #log: ActionLog
+  readonly #moves = new NodeMoves()
+  /** The commands that began joins or leaves and gave no reply. `to` is set when one has failed. */
+  readonly #unanswered = new Map<
+    Action,
+    { moves: NonNullable<ReturnType<typeof movesOf>>; from: number; to?: number }
+  >()
   /** The last recorded value of each key that the scenario writes or names as omitted. */
   readonly #values = new Map<string, string>()
   /** The keys of the tasks that are running. */
@@ -49,54 +57,100 @@ export class ActionWatcher {
   /** Aborts when the recorded ring ends. */
   readonly #ring: AbortSignal
   #hasLoad: boolean
-  /** Whether the ring would become ideal after the last step. */
-  #endsIdeal = true
+  /** The keys that were lost at the start; null if the ring had not settled, so that the scenario starts elsewhere. */
+  readonly #lostAtStart: number | null
 
-  constructor(lab: WatchedLab) {
+  /** `onRingEnd` is called if the ring ends first, and with it the recording. */
+  constructor(lab: WatchedLab, onRingEnd: () => void) {
     const { model } = (this.#lab = lab)
     const state = model.state()
     const consistency = (this.#consistency = lab.settingsFile.view().kept.writes)
     const ids = state.nodes.map(({ id }) => id)
     const more = { seed: lab.faults.seed, places: machineSizeOf(state.nodes) }
-    const recorder = new ScenarioRecorder(model.nodeTime.now(), { ...state.settings, consistency }, ids, more)
+    const recorder = new ScenarioRecorder({ ...state.settings, consistency }, ids, more)
     this.#recorder = recorder
     this.#hasLoad = state.workload?.state === 'running'
+    this.#log = new ActionLog(model, state)
+    this.#lostAtStart = this.#isSettled('replicas') ? this.#lostKeys : null
     const fetched = this.#records()
-    this.#enqueue(async () => {
-      const records = await fetched
+    this.started = fetched.then((records) => {
       // The keys come after the crashes, which would lose them, and before the faults, which would refuse them.
       recorder.add(downSteps(state), null)
-      this.#put([...records.values()], null)
+      this.#put([...records.values()], null, lab.timers.wall())
       recorder.add(conditionSteps(state), null)
     })
-    this.started = this.#queue
     this.#ring = lab.ring.signal
     if (this.#hasTasks && !this.#ring.aborted) this.#beginTasks(fetched)
-    const endTasks = (): void => this.#endTasks()
-    this.#ring.addEventListener('abort', endTasks)
-    const unsubscribe = model.subscribe(() => this.#checkTasks())
+    const endWithRing = (): void => {
+      this.#endTasks()
+      this.#unsubscribe()
+      onRingEnd()
+    }
+    this.#ring.addEventListener('abort', endWithRing)
+    const unsubscribe = model.subscribe((update) => {
+      if (update.kind === 'batch') {
+        this.#log.clock.add(update)
+        this.#moves.add(update.events)
+      }
+      this.#checkTasks()
+    })
     this.#unsubscribe = () => {
-      this.#ring.removeEventListener('abort', endTasks)
+      this.#ring.removeEventListener('abort', endWithRing)
       unsubscribe()
     }
   }
 
-  /** Runs a command, and records it if it succeeds. */
+  /** Runs a command, and records it at the time of its beginning. */
   async during<C extends CommandName, R>(command: C, request: Accepted<C>, run: () => Promise<R>): Promise<R> {
+    const { recorded = 'none' } = traitsOf(command)
     if (this.#ring.aborted) return run()
-    const { recorded } = traitsOf(command)
+    if (command === 'load.stop') this.#log.note(({ ms }) => this.#recorder.endLoad(ms))
+    if (recorded === 'none') return run()
     if (recorded === 'bulk') return this.#duringBulk(command, request, run)
-    const [before, tasks] = [this.#seen(), this.#tasks]
-    const reply = await run()
+    const [before, tasks, from] = [this.#seen(), this.#tasks, this.#moves.count]
+    const { writes } = this.#lab.settingsFile.view().kept
+    const action = this.#begin()
+    const moves = movesOf(command, request)
+    if (moves !== null) this.#unanswered.set(action, { moves, from })
+    const reply = await run().catch((cause: unknown) => {
+      this.#log.end(action)
+      if (moves === null) this.#log.discard(action)
+      else this.#unanswered.set(action, { moves, from, to: this.#moves.count })
+      throw cause
+    })
+    this.#unanswered.delete(action)
     if (this.#ring.aborted) return reply
-    const steps = this.#recorder.stepsOf(command, request, before, reply as Responses[C])
-    const isWrite = recorded === 'key'
-    this.#add(steps)
-    if (isWrite) this.#write(request as Accepted<'key.put' | 'key.delete'>, reply as Responses['key.put'])
-    if (isWrite || steps.length > 0) this.#noteOverlap(tasks ?? this.#tasks)
+    const steps = this.#withIds(this.#recorder.stepsOf(command, request, before, reply as Responses[C]))
+    this.#moves.claim(steps, from)
+    if (recorded === 'key')
+      this.#write(action, request as Accepted<'key.put' | 'key.delete'>, reply as Responses['key.put'], writes, before)
+    else this.#setSteps(action, steps)
+    this.#log.end(action)
+    if (action.record === null) this.#log.discard(action)
+    else this.#noteOverlap(tasks ?? this.#tasks)
     if (command === 'load.start') this.#hasLoad = true
-    if (command === 'load.stop') this.#enqueue((nowMs) => this.#recorder.endLoad(nowMs))
     return reply
+  }
+
+  /** Only slow motion makes it matter whether the ring has settled, and the check is slow on a large ring. */
+  #begin(): Action {
+    return this.#log.begin({ isSettled: this.#log.clock.switches.length === 0 || this.#isSettled('all') })
+  }
+
+  #setSteps(action: Action, steps: readonly Entry[]): void {
+    action.isNote = steps.every((entry) => 'omitted' in entry)
+    if (steps.length > 0) action.record = (time) => this.#recorder.add(steps, time)
+  }
+
+  #isSettled(depth: Depth): boolean {
+    const { nodes, health, settings, faults, replicaCounts: copies } = this.#lab.model
+    return isSettled({ nodes: inRingOrder(nodes.values()), health, settings, faults, copies }, depth)
+  }
+
+  /** The keys that steps can lose for good. */
+  get #lostKeys(): number {
+    const { crashed = 0, left = 0, dropped = 0 } = this.#lab.model.health.lostBy ?? {}
+    return crashed + left + dropped
   }
 
   async #duringBulk<C extends CommandName, R>(command: C, request: Accepted<C>, run: () => Promise<R>): Promise<R> {
@@ -126,58 +180,70 @@ export class ActionWatcher {
   /** Records a delayed or conditional fault that has started. */
   began(fault: FaultView): void {
     if (this.#ring.aborted) return
-    this.#enqueue((nowMs) => this.#recorder.began(fault, nowMs))
+    const action = this.#begin()
+    this.#setSteps(action, [faultStep(fault, fault.sinceMs ?? action.atMs)])
+    this.#log.end(action)
     this.#noteOverlap(this.#tasks)
   }
 
   /** Stops watching, and returns the scenario. */
   async finish(): Promise<{ text: string; warning?: string }> {
+    const { model } = this.#lab
+    model.flush(true)
     this.#unsubscribe()
     const recorder = this.#recorder
-    const nowMs = this.#lab.model.nodeTime.now()
+    const nowMs = this.#log.clock.elapsedMs(model.atMs())
     const isReplaced = this.#ring.aborted
+    const hasLoss = this.#lostKeys > (this.#lostAtStart ?? Infinity) && this.#isSettled('replicas')
     if (isReplaced) recorder.omit('everything since the ring was replaced')
-    else {
-      this.#endTasks()
-      this.#enqueue(() => this.#nameTheRest())
-    }
-    await this.#queue
+    else this.#endTasks()
+    for (const [action, { moves, from, to = Infinity }] of this.#unanswered)
+      this.#setSteps(action, this.#moves.take(...moves, from, to))
+    const rest = isReplaced ? null : this.#records()
+    await this.started
+    const isIdeal = await this.#log.writeTo(recorder)
+    if (rest !== null) this.#nameTheRest(await rest)
     recorder.endLoad(nowMs)
     const warning = recorder.warning()
-    const text = recorder.text(isReplaced || recorder.isFull ? undefined : nowMs, this.#endsIdeal)
+    const text = recorder.text(isReplaced || recorder.isFull ? undefined : nowMs, { isIdeal, hasLoss })
     return { text, ...(warning === undefined ? {} : { warning }) }
   }
 
-  #add(entries: readonly Entry[]): void {
-    if (entries.length === 0) return
-    // Requests may name a node by its port, which differs in the next run.
+  /** Requests may name a node by its port, which differs in the next run. */
+  #withIds(entries: readonly Entry[]): Entry[] {
     const idOf = (name: string): string => {
       const found = nodeNamed(this.#lab.model.nodes.values(), name)
       return found.ok ? found.node.id : name
     }
-    const named = entries.map((entry) => ('omitted' in entry ? entry : renamedStep(entry, idOf)))
-    this.#enqueue((nowMs) => this.#recorder.add(named, nowMs))
+    return entries.map((entry) => ('omitted' in entry ? entry : renamedStep(entry, idOf)))
   }
 
-  #write(request: Accepted<'key.put' | 'key.delete'>, { origin }: Responses['key.put']): void {
-    const { key, consistency = this.#consistency } = request
+  /** `usual` is the level of a request that names none. */
+  #write(
+    action: Action,
+    request: Accepted<'key.put' | 'key.delete'>,
+    { origin }: Responses['key.put'],
+    usual: Consistency,
+    before: Seen
+  ): void {
+    const { key, consistency: level = usual } = request
+    const consistency = level === this.#consistency ? undefined : level
     // Under faults, the same request may fail at another node.
-    const from = request.from !== undefined || this.#lab.model.faults.length > 0 ? origin : undefined
-    this.#enqueue((nowMs) => {
-      const recorder = this.#recorder
-      if (consistency !== this.#consistency) recorder.omit('the consistency levels of single requests')
+    const hasFaults = before.faults.length + this.#lab.model.faults.length > 0
+    const from = request.from !== undefined || hasFaults ? origin : undefined
+    action.record = (time) => {
       if (!('value' in request)) {
         this.#values.delete(key)
-        return recorder.add([{ delete: [key], from }], nowMs)
+        return this.#recorder.add([{ delete: [key], from, consistency }], time)
       }
       const value = textOf(request.value.encoding, request.value.data)
       this.#values.set(key, value ?? request.value.data)
-      recorder.put([{ key, value, ttlSeconds: request.ttlSeconds, from }], nowMs)
-    })
+      this.#recorder.put([{ key, value, ttlSeconds: request.ttlSeconds, from, consistency }], time)
+    }
   }
 
-  #put(records: readonly SnapshotRecord[], nowMs: number | null): void {
-    const wallMs = this.#lab.timers.wall()
+  /** The records' TTLs count from the wall time `wallMs`. */
+  #put(records: readonly SnapshotRecord[], time: ActionTime | null, wallMs: number): void {
     const writes = records
       .filter((record) => isLiveRecord(record, wallMs))
       .map(({ key, encoding, value: data, expiresAt }) => {
@@ -185,7 +251,7 @@ export class ActionWatcher {
         this.#values.set(key, value ?? data)
         return { key, value, ttlSeconds: expiresAt === null ? undefined : Math.ceil((expiresAt - wallMs) / 1000) }
       })
-    this.#recorder.put(writes, nowMs)
+    this.#recorder.put(writes, time)
   }
 
   get #hasTasks(): boolean {
@@ -195,23 +261,22 @@ export class ActionWatcher {
   /** Reserves the place of the tasks' keys among the steps: the moment at which the first task began. */
   #beginTasks(before: Promise<Records>): TaskKeys {
     const tasks = (this.#tasks = new TaskKeys(before, this.#lab.model.faults))
-    this.#enqueue(async (nowMs) => {
+    const wallMs = this.#lab.timers.wall()
+    this.#log.addBulk(async (time) => {
       const written = await tasks.written()
-      this.#recorder.add(tasks.steps, nowMs)
-      if (!tasks.outlastedFault) this.#putWritten(written, nowMs)
+      this.#recorder.add(tasks.steps, time)
+      if (!tasks.outlastedFault) this.#putWritten(written, time, wallMs)
     })
     return tasks
   }
 
-  #putWritten({ listed, unlisted, count }: Written, nowMs: number): void {
-    this.#put(
-      listed.filter(({ key }) => !this.#isOfLoad(key)),
-      nowMs
-    )
+  #putWritten({ listed, unlisted, count }: Written, time: ActionTime, wallMs: number): void {
+    const ownKeys = listed.filter(({ key }) => !this.#isOfLoad(key))
+    this.#put(ownKeys, time, wallMs)
     if (count === 0) return
     for (const { key, value } of unlisted) this.#values.set(key, value)
     const omitted = `the names and values of ${plural(count, 'generated key')}, for which it generates others`
-    this.#recorder.add([{ generate: Math.min(count, MAX_BULK_KEYS) }, { omitted }], nowMs)
+    this.#recorder.add([{ generate: Math.min(count, MAX_BULK_KEYS) }, { omitted }], time)
   }
 
   #checkTasks(): void {
@@ -223,26 +288,25 @@ export class ActionWatcher {
     if (tasks === null) return
     this.#tasks = null
     tasks.end(this.#records(), this.#lab.model)
-    this.#enqueue(async (nowMs) => {
-      if (tasks.outlastedFault) this.#putWritten(await tasks.written(), nowMs)
-    })
+    const wallMs = this.#lab.timers.wall()
+    if (tasks.outlastedFault) this.#log.addBulk(async (time) => this.#putWritten(await tasks.written(), time, wallMs))
   }
 
   #noteOverlap(tasks: TaskKeys | null): void {
     if (tasks === null) return
-    this.#enqueue(() => {
+    this.#log.note(() => {
       if (tasks.hasKeys) this.#recorder.omit('how actions overlapped the writing of keys, so the replay is not exact')
     })
   }
 
   /** Names the nodes and keys that no recorded command explains. */
-  async #nameTheRest(): Promise<void> {
+  #nameTheRest(records: Records): void {
     const { model, timers } = this.#lab
     const recorder = this.#recorder
     if (recorder.isFull) return
     if ((model.health.strangers ?? []).length > 0 || model.live().some(({ id }) => !recorder.has(id)))
       recorder.omit('nodes that no recorded action started')
-    for (const record of (await this.#records()).values()) {
+    for (const record of records.values()) {
       const { key, encoding, value, deleted } = record
       const recorded = this.#values.get(key)
       const differs = isLiveRecord(record, timers.wall())
@@ -265,18 +329,6 @@ export class ActionWatcher {
       this.#recorder.omit(`keys that could not be read (${failureOf(cause).code})`)
       return new Map()
     }
-  }
-
-  /** `record` gets the time of this call. */
-  #enqueue(record: (nowMs: number) => void | Promise<void>): void {
-    const { nodeTime, health, faults, clock } = this.#lab.model
-    const nowMs = nodeTime.now()
-    const isUndisturbed = faults.every(({ state }) => state === 'waiting') && !clock.paused && clock.rate === 1
-    const staysIdeal = isIdealLevel(health.level) && faults.every(({ what }) => ['hang', 'delay'].includes(what.kind))
-    this.#queue = this.#queue.then(async () => {
-      await record(nowMs)
-      if (!this.#recorder.isFull) this.#endsIdeal = health.live > 0 && (isUndisturbed || staysIdeal)
-    })
   }
 }
 

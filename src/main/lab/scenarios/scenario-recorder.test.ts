@@ -3,6 +3,7 @@ import type { FaultView } from '../../../shared/model/fault'
 import type { HeldView } from '../../../shared/model/held-messages'
 import { readScenario } from '../../scenario/read'
 import { ScenarioRecorder } from './scenario-recorder'
+import { faultStep } from './scenario-steps'
 
 const [A, B] = ['1'.repeat(40), '9'.repeat(40)]
 const SETTINGS = { bits: 160, successors: 8, stabilizeIntervalMs: 2000 }
@@ -18,7 +19,7 @@ const held: HeldView = {
 }
 
 test('commands on selected faults and messages are recorded as such, and read back as a scenario', () => {
-  const recorder = new ScenarioRecorder(0, SETTINGS, [A, B])
+  const recorder = new ScenarioRecorder(SETTINGS, [A, B])
   const seen = {
     faults: [view, { ...view, fault: 'f2', what: { ...cut, from: B, to: A } }],
     held: [held],
@@ -26,10 +27,10 @@ test('commands on selected faults and messages are recorded as such, and read ba
   }
   const waits = { faults: [cut], when: { ring: 'ideal' as const } }
   expect(recorder.stepsOf('fault.set', waits, seen)).toEqual([])
-  recorder.began(view, 40)
-  recorder.add(recorder.stepsOf('held.decide', { held: ['h1'], decision: 'delay', ms: 30 }, seen), 50)
-  recorder.add(recorder.stepsOf('fault.clear', { faults: ['f1'] }, seen), 60)
-  recorder.add(recorder.stepsOf('fault.clear', {}, seen), 70)
+  recorder.add([faultStep(view, 40)], { ms: 40 })
+  recorder.add(recorder.stepsOf('held.decide', { held: ['h1'], decision: 'delay', ms: 30 }, seen), { ms: 50 })
+  recorder.add(recorder.stepsOf('fault.clear', { faults: ['f1'] }, seen), { ms: 60 })
+  recorder.add(recorder.stepsOf('fault.clear', {}, seen), { ms: 70 })
   const { steps } = readScenario(recorder.text())
   const which = { method: 'notify', from: A, to: B, answers: false, count: 1 }
   expect(steps.slice(0, -1)).toEqual([

@@ -1,7 +1,12 @@
 /** Builds the file of a recorded scenario within the format's limits, and lists what the file omits. */
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
-import { MAX_SCENARIO_CHARS, MAX_STEPS, type Scenario, type ScenarioStep } from '../../../shared/formats/scenario'
-import type { FaultView } from '../../../shared/model/fault'
+import {
+  canOverlap,
+  MAX_SCENARIO_CHARS,
+  MAX_STEPS,
+  type Scenario,
+  type ScenarioStep
+} from '../../../shared/formats/scenario'
 import type { LabSettings } from '../../../shared/model/types'
 import type { Consistency } from '../../../shared/ring/consistency'
 import type { Id } from '../../../shared/ring/ids'
@@ -9,7 +14,7 @@ import { MAX_FAULT_MS } from '../../../shared/ring/limits'
 import { quoted } from '../../../shared/util/text'
 import { count, plural } from '../../../shared/util/words'
 import { isNumbered } from '../../scenario/names'
-import { type Entry, faultStep, renamedStep, type Seen, WITHIN_MS, WRITERS, type Writers } from './scenario-steps'
+import { type Entry, renamedStep, type Seen, WITHIN_MS, WRITERS, type Writers } from './scenario-steps'
 
 /** A key to write. Its value is null if it is not text. */
 export interface KeyWrite {
@@ -17,6 +22,20 @@ export interface KeyWrite {
   value: string | null
   ttlSeconds?: number | undefined
   from?: Id | undefined
+  consistency?: Consistency | undefined
+}
+
+/** When an action began and ended on the nodes' clock, and whether the next one began in between. */
+export interface ActionTime {
+  ms: number
+  endMs?: number
+  isOverlapped?: boolean
+}
+
+/** What the last step expects. */
+export interface Outcome {
+  isIdeal: boolean
+  hasLoss: boolean
 }
 
 /** The window limits a file's bytes, and the lab its characters. The margin is for the comment and the last step. */
@@ -29,7 +48,6 @@ const MAX_PUT_STEPS = 100
 const NAMED_KEYS = 3
 
 export class ScenarioRecorder {
-  readonly #startMs: number
   readonly #head: Partial<Scenario>
   readonly #steps: ScenarioStep[] = []
   /** The name in the file of each node that the scenario starts. */
@@ -41,16 +59,16 @@ export class ScenarioRecorder {
   #addedNodes = 0
   /** The number of actions for which the file had no space. */
   #dropped = 0
-  #lastStepMs: number
+  /** When the last step lets the next one begin. */
+  #lastStepMs = 0
   /** Set after a step that takes longer than the action did, so that the next ones keep their distances. */
   #isRelative = false
   /** When the recorded faults, loads and keys end by themselves. */
   readonly #endsMs: number[] = []
   #load: { order: NonNullable<ScenarioStep['load']>; sinceMs: number } | null = null
 
-  /** `nodes` are in ring order. */
+  /** `nodes` are in ring order. All times count from the start of the recording. */
   constructor(
-    nowMs: number,
     {
       bits,
       successors,
@@ -62,7 +80,6 @@ export class ScenarioRecorder {
     nodes: readonly Id[],
     more: Partial<Pick<Scenario, 'seed' | 'places'>> = {}
   ) {
-    this.#startMs = this.#lastStepMs = nowMs
     const settings = { bits, successors, stabilizeIntervalMs, rpcTimeoutMs, replicas, consistency }
     this.#head = { name: 'Recorded by hand', ...more, settings, nodes: [...nodes] }
     this.#bytes = bytesOf(this.#head)
@@ -86,21 +103,21 @@ export class ScenarioRecorder {
   }
 
   /** Appends the steps of one action, which name nodes by their ids. With a null time, they prepare the ring. */
-  add(entries: readonly Entry[], nowMs: number | null): void {
+  add(entries: readonly Entry[], time: ActionTime | null): void {
     let isDropped = false
     for (const entry of entries)
       if ('omitted' in entry) this.omit(entry.omitted)
-      else if (!isDropped) isDropped = !this.#append(entry, nowMs)
+      else if (!isDropped) isDropped = !this.#append(entry, time)
     if (isDropped) this.#dropped++
   }
 
-  /** Records a delayed or conditional fault at the time when it actually started. */
-  began(fault: FaultView, nowMs: number): void {
-    this.add([faultStep(fault, fault.sinceMs ?? nowMs)], nowMs)
+  /** Counts actions that came after the file was full. */
+  drop(actions: number): void {
+    this.#dropped += actions
   }
 
   /** Appends the puts of one action, as far as they fit. */
-  put(writes: readonly KeyWrite[], nowMs: number | null): void {
+  put(writes: readonly KeyWrite[], time: ActionTime | null): void {
     const groups = new Map<number | undefined, [string, string][]>()
     // A put by hand is an action too, and may use part of their reserve.
     let freeBytes = MAX_BYTES - this.#bytes - (writes.length === 1 ? ACTION_BYTES / 2 : ACTION_BYTES)
@@ -118,14 +135,19 @@ export class ScenarioRecorder {
       }
     }
     const lasting = groups.get(undefined)
-    if (nowMs === null && this.#steps.length === 0 && lasting !== undefined) {
+    if (time === null && this.#steps.length === 0 && lasting !== undefined) {
       this.#head.keys = Object.fromEntries(lasting)
       this.#bytes = bytesOf(this.#head)
       groups.delete(undefined)
     }
-    const from = writes[0]?.from
-    const steps = [...groups].map(([ttlSeconds, pairs]) => ({ put: Object.fromEntries(pairs), ttlSeconds, from }))
-    this.add(steps, nowMs)
+    const { from, consistency } = writes[0] ?? {}
+    const steps = [...groups].map(([ttlSeconds, pairs]) => ({
+      put: Object.fromEntries(pairs),
+      ttlSeconds,
+      from,
+      consistency
+    }))
+    this.add(steps, time)
     // A scenario puts its keys one by one.
     this.#isRelative ||= steps.length > 0 && writes.length > 1
   }
@@ -155,12 +177,15 @@ export class ScenarioRecorder {
     return omissions.length === 0 ? undefined : `The scenario omits ${omissions.join('; ')}.`
   }
 
-  /** The scenario file. Its last step waits for what had ended by `endMs`, and with `isIdeal` expects an ideal ring. */
-  text(endMs = this.#lastStepMs, isIdeal = true): string {
+  /** The scenario file. Its last step waits for what had ended by `endMs`, and expects the outcome. */
+  text(endMs = this.#lastStepMs, { isIdeal, hasLoss }: Outcome = { isIdeal: true, hasLoss: false }): string {
     const lastMs = Math.max(...this.#endsMs.filter((ms) => ms <= endMs))
+    // What the file omits may be the cause of a loss, or the keys that were lost.
+    const expectsLoss = hasLoss && this.warning() === undefined
+    const expect = { ...(isIdeal && { ring: 'ideal' as const }), ...(expectsLoss && { holds: { lostKeys: 1 } }) }
     const last: ScenarioStep = {
       ...(lastMs > this.#lastStepMs || !isIdeal ? this.#timing(Math.max(lastMs, this.#lastStepMs)) : {}),
-      ...(isIdeal ? { expect: { ring: 'ideal', withinMs: WITHIN_MS } } : {})
+      ...(isIdeal || expectsLoss ? { expect: { ...expect, withinMs: WITHIN_MS } } : {})
     }
     const omissions = this.#omissions().map((what) => `// It omits ${what}.\n`)
     const scenario = JSON.stringify({ ...this.#head, steps: [...this.#steps, last] }, null, 2)
@@ -178,7 +203,7 @@ export class ScenarioRecorder {
   }
 
   /** Returns false if the file has no space for the step. */
-  #append({ ids, ...given }: Exclude<Entry, { omitted: string }>, nowMs: number | null): boolean {
+  #append({ ids, ...given }: Exclude<Entry, { omitted: string }>, time: ActionTime | null): boolean {
     if (this.isFull || this.#steps.length === MAX_STEPS - 1) return false
     // The scenario still lists a node that was forgotten, so its id cannot be added again.
     const listed = Array.isArray(given.add) ? given.add : []
@@ -193,7 +218,11 @@ export class ScenarioRecorder {
       this.omit('actions on nodes that it does not start')
       return true
     }
-    const step = { ...(nowMs === null ? {} : this.#timing(nowMs)), ...named }
+    const isOverlapped = time?.isOverlapped === true
+    if (isOverlapped && named.places !== undefined) this.omit('that an action began while machines were joining')
+    // The expectation of such a step only waits for its nodes.
+    const overlap = isOverlapped && canOverlap(named) ? { wait: false, expect: undefined } : {}
+    const step = { ...(time === null ? {} : this.#timing(time.ms)), ...named, ...overlap }
     const bytes = bytesOf(step)
     if (this.#bytes + bytes > MAX_BYTES) return false
     this.#bytes += bytes
@@ -202,20 +231,22 @@ export class ScenarioRecorder {
       const number = this.#addedNodes++
       this.#names.set(id, ids !== undefined || isNumbered(id) ? `a${number}` : id)
     }
-    this.#noteTimes(step, nowMs)
+    this.#noteTimes(step, time)
     return true
   }
 
-  #noteTimes({ expect, places, generate, forMs, ttlSeconds, load }: ScenarioStep, nowMs: number | null): void {
-    const atMs = (this.#lastStepMs = nowMs ?? this.#lastStepMs)
-    this.#isRelative ||= nowMs === null || (expect ?? places ?? generate) !== undefined
+  #noteTimes(step: ScenarioStep, time: ActionTime | null): void {
+    const { expect, places, generate, forMs, ttlSeconds, load } = step
+    const atMs = time?.ms ?? this.#lastStepMs
+    this.#lastStepMs = time?.isOverlapped === true ? atMs : (time?.endMs ?? atMs)
+    this.#isRelative ||= time === null || (expect ?? places ?? generate) !== undefined
     if (forMs !== undefined) this.#endsMs.push(atMs + forMs)
     if (ttlSeconds !== undefined) this.#endsMs.push(atMs + ttlSeconds * 1000)
     if (load !== undefined) this.#load = { order: load, sinceMs: atMs }
   }
 
   #timing(nowMs: number): Pick<ScenarioStep, 'at' | 'after'> {
-    const at = Math.round(nowMs - this.#startMs)
+    const at = Math.round(nowMs)
     if (!this.#isRelative && at <= MAX_FAULT_MS) return { at }
     return { after: Math.min(MAX_FAULT_MS, Math.max(0, Math.round(nowMs - this.#lastStepMs))) }
   }

@@ -9,13 +9,16 @@ import type { LabState, NodeView } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
 import { listOf } from '../../scenario/names'
 import { isUp } from '../ring/ring-plan'
-import { virtualNodeCount } from '../virtual-nodes'
+import { nodesOf, virtualNodeCount } from '../virtual-nodes'
 
 /** A step, or what the scenario omits. `ids` are the nodes that `add` started, if it gives only their number. */
 export type Entry = (ScenarioStep & { ids?: readonly Id[] }) | { omitted: string }
 
 /** The state before a command, which it may refer to and then change, and the nodes after it. */
 export type Seen = Pick<LabState, 'faults' | 'held' | 'clock'> & { nodes?: ReadonlyMap<Id, NodeView> }
+
+/** The actions in which a node joins or leaves. */
+export type MoveKind = 'add' | 'restart' | 'leave'
 
 type Writer<C extends CommandName> = (request: Accepted<C>, seen: Seen, reply: Responses[C]) => Entry | Entry[]
 export type Writers<Names extends CommandName> = { [C in Names]: Writer<C> }
@@ -82,7 +85,7 @@ export const WRITERS: Writers<RecordedAs<'steps'> | 'lab.start'> = {
     })
   },
   'break.set': () => BREAKPOINTS,
-  // Slow motion is not recorded, but its start ends a pause or a lower rate.
+  // The run's clock tells when messages were slow. The start of slow motion also ends a pause or a lower rate.
   'clock.slow': (_, { clock }) => (clock.slow === undefined && (clock.paused || clock.rate !== 1) ? { clock: 1 } : []),
   'clock.set': ({ rate }, { clock }, { paused }) => {
     if (clock.slow !== undefined && !paused && (rate ?? 1) === 1) return []
@@ -97,6 +100,16 @@ export const WRITERS: Writers<RecordedAs<'steps'> | 'lab.start'> = {
   'settings.reset': () => SETTINGS
 }
 
+/** The kind of join or leave that a command begins, and for how many nodes at most; null if it begins none. */
+export function movesOf<C extends CommandName>(command: C, request: Accepted<C>): [MoveKind, number] | null {
+  if (command === 'node.add') return ['add', 1]
+  if (command === 'node.addMany') return ['add', nodesOf(request as Accepted<'node.addMany'>)]
+  if (command === 'node.restart') return ['restart', 1]
+  if (command === 'node.leave') return ['leave', 1]
+  const act = command === 'node.bulk' ? (request as Accepted<'node.bulk'>).act : null
+  return act === 'leave' || act === 'restart' ? [act, Infinity] : null
+}
+
 function addMany(machines: Accepted<'node.addMany'>, { clock, faults, nodes }: Seen, ids: Id[]): Entry[] {
   if (ids.length === 0) return []
   if (virtualNodeCount(machines) > 1) {
@@ -105,7 +118,7 @@ function addMany(machines: Accepted<'node.addMany'>, { clock, faults, nodes }: S
     const groups = [...new Set(ids.map(machineOf))].map((machine) => ids.filter((id) => machineOf(id) === machine))
     return [...groups.map((group) => ({ add: 1, places: group.length, ids: group })), VIRTUAL_IDS]
   }
-  // The command waits until its nodes have joined, but a step does not.
+  // The command waits until all its nodes have joined.
   const canJoin = !clock.paused && clock.rate === 1 && faults.length === 0
   return [{ add: ids, ...(canJoin ? { expect: { holds: { live: 1 }, withinMs: WITHIN_MS } } : {}) }]
 }

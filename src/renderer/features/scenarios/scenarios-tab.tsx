@@ -39,6 +39,7 @@ export function ScenariosTab() {
 function Tools() {
   const { text, issues, name, outline, isEditing } = useScenarioEditor()
   const isRecording = useWindow(({ live }) => live.recordsActions === true)
+  const hasEnded = useWindow(({ live }) => live.hasEndedRecording === true)
   const running = useLab((lab) => lab.scenario?.state === 'running')
   const readOnly = useReadOnlyReason()
   const reason =
@@ -91,7 +92,7 @@ function Tools() {
         onClick={toggleRecording}
       >
         <Circle size={12} strokeWidth={2} className={isRecording ? 'tone-bad' : ''} aria-hidden="true" />
-        {isRecording ? 'Stop recording' : 'Record my actions'}
+        {isRecording ? 'Stop recording' : hasEnded ? 'Open recorded actions' : 'Record my actions'}
       </button>
       <button type="button" className="button small" onClick={chooseScenarioFile}>
         Open…

@@ -37,7 +37,9 @@ export const clockView = z.strictObject({
   rate: z.number(),
   paused: z.boolean(),
   /** Set in slow motion. A pause then also stops messages and deadlines. */
-  slow: slowView.optional()
+  slow: slowView.optional(),
+  /** Set by a scenario's step: messages take as long as in slow motion, while the clock runs at full speed. */
+  slowMessages: z.literal(true).optional()
 })
 export type ClockView = z.output<typeof clockView>
 
@@ -82,7 +84,9 @@ export const loadView = z.strictObject({
   /** Requests from outside the ring, such as windows and imports. */
   requests: count,
   /** The last second's lag, or null before the first measurement. */
-  lag: lagView.nullable()
+  lag: lagView.nullable(),
+  /** Set for a snapshot without a recording. It has neither these totals nor the nodes' call rates, which read 0. */
+  isUnknown: z.literal(true).optional()
 })
 export type LoadView = z.output<typeof loadView>
 
@@ -194,6 +198,8 @@ export const labState = z.strictObject({
   scenario: scenarioView.nullable(),
   /** Whether `scenario.record` is on; absent until it has been. */
   recordsActions: z.boolean().optional(),
+  /** Whether a recording has ended with its ring, and `scenario.record` has yet to return it; absent until one has. */
+  hasEndedRecording: z.boolean().optional(),
   /** The current or most recent load. */
   workload: workloadView.nullable(),
   nodes: z.array(nodeView),

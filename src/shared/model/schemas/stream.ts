@@ -48,6 +48,7 @@ export const batch = z.strictObject({
   breaks: z.array(breakView).optional(),
   scenario: scenarioView.optional(),
   recordsActions: z.boolean().optional(),
+  hasEndedRecording: z.boolean().optional(),
   workload: workloadView.optional(),
   settings: labSettings.optional(),
   keys: count.optional(),
