@@ -4,7 +4,7 @@ import { ok, send, virtualLab, waitFor } from '../../src/main/lab/test/testing'
 import { columnOf, lossWarning } from '../../src/renderer/features/fork/fork-figures'
 import { EMPTY_MODEL, extended } from '../../src/renderer/features/timeline/timeline-model'
 import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
-import { drawnTrace, tracesOf } from '../../src/renderer/state/model/trace-list'
+import { drawnTrace, requestRows } from '../../src/renderer/state/model/trace-list'
 import { eventOnNodeClock, nodeMsBetween } from '../../src/shared/model/node-clock'
 import { FLIGHT_MS, MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../src/shared/model/slow-motion'
 import { BATCH_INTERVAL_MS } from '../../src/shared/ring/limits'
@@ -39,7 +39,7 @@ async function durationsAt(messageMs: number, pauseMs: number): Promise<Record<s
   await pass(200)
   const { view } = window
   const request = view.lookups.at(-1)!
-  const [listed] = tracesOf(view, view.traffic, { kind: 'request', method: '', node: '' }, view.lookups)
+  const [listed] = requestRows(view.lookups, { kind: 'request', method: '', node: '' })
   const { rows } = drawnTrace(view, (await ok(lab, 'record.trace', { trace: request.trace! })).rpcs, request)
   const { recentRpcs } = await ok(lab, 'node.detail', { node: IDS[0]! })
   const read = recentRpcs.find(({ method }) => method === 'read')!

@@ -159,6 +159,7 @@ async function expectFitOfEveryCommand(): Promise<void> {
   for (const command of ['key.get', 'key.lookup'] as const) await run(command, { key: 'a' })
   const { lookup } = (await run('key.delete', { key: 'a' })) as { lookup: string }
   await run('record.lookup', { lookup })
+  await run('record.requests', {})
   await run('key.list', { limit: 5 })
   await run('key.history', { key: 'a' })
   const { task } = (await run('key.generate', { count: 100_000 })) as { task: { task: string } }

@@ -44,6 +44,7 @@ function validRequests(lab: Lab, events: Recorded[]): Partial<Record<CommandName
     'fault.measured': {},
     'events.page': { limit: 2000 },
     'record.info': {},
+    'record.requests': {},
     'record.tape': { events: 5000 },
     'record.moment': { atMs: lab.model.atMs(), events: 5000 },
     'record.batches': { afterMs: 0, toMs: lab.model.atMs() },

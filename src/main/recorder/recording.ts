@@ -181,6 +181,11 @@ export class Recording {
     return this.#timeline.read(events)
   }
 
+  /** The `lookup` events of the last requests before event `beforeSeq`, oldest first. */
+  requests(beforeSeq?: number): Recorded[] {
+    return this.#timeline.requests(beforeSeq)
+  }
+
   /** When the ring of the moment `atMs` began; undefined if no reset or restore before it is recorded. */
   ringStartMs(atMs: number): number | undefined {
     return this.#ringStarts.events.filter((event) => event.atMs <= atMs).at(-1)?.atMs

@@ -1,5 +1,6 @@
 /** Builds snapshot documents (docs/reference/snapshot.md) from a ring, and validates them when they are read. */
 import { servingNode } from '../../shared/model/claims'
+import { lagsAfter } from '../../shared/model/node-clock'
 import { withoutSlowMotion } from '../../shared/model/slow-motion'
 import { type Id, type IdSpace, idSpace, isId, ownerOf } from '../../shared/ring/ids'
 import type { LabState } from '../../shared/model/types'
@@ -43,12 +44,14 @@ export function buildSnapshot(
     key.holders.every((holder) => known.has(holder))
       ? key
       : { ...key, holders: key.holders.filter((holder) => known.has(holder)) }
+  const clock = withoutSlowMotion(state.clock)
+  const { clockLag = state.clockLag } = lagsAfter(state, clock, state.atMs)
   return {
     format: SNAPSHOT_FORMAT,
     version: SNAPSHOT_ALONE_VERSION,
     exportedAt,
     writer,
-    lab: { startedAt: state.startedAt, atMs: state.atMs, seq: state.seq },
+    lab: { startedAt: state.startedAt, atMs: state.atMs, seq: state.seq, ...(clockLag && { clockLag }) },
     settings: {
       bits,
       successors,
@@ -57,7 +60,7 @@ export function buildSnapshot(
       ...variantOf(state.settings),
       ...(program === true ? { program } : {})
     },
-    clock: { rate: state.clock.rate, paused: withoutSlowMotion(state.clock).paused },
+    clock: { rate: state.clock.rate, paused: clock.paused },
     latency: latencyOf(state.faults),
     health: { level, sentence, broken, lostKeys, details: healthDetailsOf(state.health) },
     nodes: state.nodes.map(snapshotNode),

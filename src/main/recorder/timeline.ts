@@ -1,8 +1,9 @@
 /** Per-second statistics of a run, so that charts can show all of it without opening any block. */
-import { TRAFFIC_TYPES } from '../../shared/model/events'
+import { type Recorded, TRAFFIC_TYPES } from '../../shared/model/events'
 import type { LoadView } from '../../shared/model/types'
 import type { SecondSample, Timeline, WriteSample } from '../../shared/recording/types'
 import { joinedWrites, writesAfter } from '../../shared/recording/writes'
+import { MAX_LISTED_REQUESTS, MAX_RECORDED_REQUESTS } from '../../shared/ring/limits'
 import type { Batch } from '../../shared/model/schemas/stream'
 
 /** One hour. */
@@ -16,6 +17,8 @@ export class TimelineWriter {
   #lags: Timeline['lags'] = []
   #writes: readonly WriteSample[] = []
   #events: Timeline['events'] = []
+  /** The `lookup` events, which other events must not push out. */
+  #requests: Recorded[] = []
 
   /** `load` holds the counters before the first batch. */
   constructor(load: LoadView) {
@@ -26,6 +29,7 @@ export class TimelineWriter {
     for (const event of events) if (!TRAFFIC_TYPES.has(event.type)) this.#events.push(event)
     // Trim only occasionally, because trimming copies the array.
     if (this.#events.length > MOST_EVENTS * 2) this.#events = this.#events.slice(-MOST_EVENTS)
+    this.#addRequests(events)
     this.#writes = writesAfter(this.#writes, events)
     const second = this.#secondOf(atMs)
     second.rpcs += rpcs
@@ -42,6 +46,7 @@ export class TimelineWriter {
   /** Appends another timeline. */
   join({ seconds, lags, writes, events }: Timeline): void {
     this.#events = [...this.#events, ...events].slice(-MOST_EVENTS)
+    this.#addRequests(events)
     this.#writes = joinedWrites(this.#writes, writes)
     for (const one of seconds) {
       const second = this.#secondOf(one.atMs)
@@ -54,6 +59,16 @@ export class TimelineWriter {
   read(most = MOST_EVENTS): Timeline {
     const events = most === 0 ? [] : this.#events.slice(-most)
     return { seconds: [...this.#seconds], lags: [...this.#lags], writes: [...this.#writes], events }
+  }
+
+  /** The `lookup` events of the last requests before event `beforeSeq`, oldest first. */
+  requests(beforeSeq = Infinity): Recorded[] {
+    return this.#requests.filter(({ seq }) => seq < beforeSeq).slice(-MAX_LISTED_REQUESTS)
+  }
+
+  #addRequests(events: readonly Recorded[]): void {
+    for (const event of events) if (event.type === 'lookup') this.#requests.push(event)
+    this.#requests.splice(0, this.#requests.length - MAX_RECORDED_REQUESTS)
   }
 
   #secondOf(ms: number): SecondSample {

@@ -4,7 +4,7 @@ import type { Batch } from '../../shared/model/schemas/stream'
 import { seconds } from '../state/text/format'
 import { sendRequest } from '../state/queries/session'
 import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from '../state/window/lab'
-import { applyUpdate } from '../state/model/lab-view'
+import { applyUpdate, withRequests } from '../state/model/lab-view'
 import { momentView } from '../state/model/moment-view'
 import { publishTraffic } from '../state/queries/traffic'
 import { readBookmarks, keepBookmarks } from '../state/window/bookmarks'
@@ -65,11 +65,22 @@ async function runSeeks(): Promise<void> {
     if (answer.ok) show(answer.value, atMs)
     else if (answer.error.code === 'not-found') await goToOldest(events)
     else toast('bad', `Rewind failed: ${answer.error.message}`)
+    if (events === EVENTS && pending === null) await readRequests()
   }
   isReading = false
   const rate = playThere
   playThere = null
   if (rate !== null) togglePlay(rate)
+}
+
+/** The window has only the latest requests of the session, and those of the moment may be older. */
+async function readRequests(): Promise<void> {
+  const before = windowStore.get().rewound
+  if (before === null) return
+  const answer = await sendRequest('record.requests', { beforeSeq: before.lab.seq + 1, ...recordShown() })
+  const { rewound } = windowStore.get()
+  if (answer.ok && rewound?.lab === before.lab)
+    setRewound({ ...rewound, lab: withRequests(rewound.lab, answer.value.events) })
 }
 
 /** A time before the start of the recording goes to its start. */

@@ -232,6 +232,7 @@ export class FixtureConnection implements LabConnection {
   readonly #handlers: Handlers = {
     'lab.state': () => this.state(),
     'record.tape': () => ({ seconds: [], lags: [], writes: [], events: [] }),
+    'record.requests': () => ({ events: [] }),
     'lab.start': async ({ count, ids = [], sampleKeys = 0 }) => {
       this.#nextPort = 50_051
       const nodes: string[] = []

@@ -274,6 +274,12 @@ export const COMMAND_TABLE = {
     role: 'outlives',
     forViewers: true
   },
+  'record.requests': {
+    summary: 'Returns the latest requests with their results',
+    role: 'outlives',
+    reply: 'large',
+    forViewers: true
+  },
   'record.kept': { summary: 'Lists the saved recordings of earlier runs', role: 'outlives' },
   'record.open': { summary: 'Opens a saved recording', role: 'outlives', reply: 'slow', returnsFile: true },
   'record.moment': { summary: 'Returns the state at a past moment', role: 'outlives', reply: 'slow', forViewers: true },

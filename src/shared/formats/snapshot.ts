@@ -6,6 +6,7 @@ import { z } from 'zod'
 import type { LabEvent, Recorded } from '../model/events'
 import { type Fault, type FaultEnd, type FaultView, steadyDelay } from '../model/fault'
 import { type HealthView, healthView } from '../model/schemas/health'
+import { labState } from '../model/schemas/lab'
 import {
   MAX_BITS,
   MAX_CLOCK_RATE,
@@ -101,7 +102,13 @@ export const snapshotSchema = z.object({
   exportedAt: z.string().refine((text) => !Number.isNaN(Date.parse(text)), 'not a time'),
   /** The program that wrote it. */
   writer: z.string(),
-  lab: z.object({ startedAt: moment, atMs: moment, seq: z.int().min(0) }),
+  lab: z.object({
+    startedAt: moment,
+    atMs: moment,
+    seq: z.int().min(0),
+    /** Converts the times of events to the nodes' clock. Absent without slow motion, and in older files. */
+    clockLag: labState.shape.clockLag.catch(undefined)
+  }),
   settings: z.object({
     bits: z.int().min(1).max(MAX_BITS),
     successors: z.int().min(1).max(MAX_SUCCESSORS),

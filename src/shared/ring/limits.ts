@@ -24,6 +24,10 @@ export const NODES_ALONE = 256
 /** Lab nodes that run in separate processes. */
 export const MAX_PROCESSES = 32
 export const MAX_BULK_KEYS = 100_000
+/** The latest requests that a recording lists, whatever else it has dropped. */
+export const MAX_RECORDED_REQUESTS = 10_000
+/** Requests in one reply, and in the window's panels. */
+export const MAX_LISTED_REQUESTS = 1000
 /** Recorded batches in one reply. */
 export const MAX_RECORD_BATCHES = 2000
 /** Limits of a fork: its simulated duration, its acts, and the real time for both of its runs. */

@@ -2,7 +2,7 @@
  * The lab's CPU-heavy jobs: parsing, exporting and running forks. They are plain functions, so a worker can run them.
  */
 import type { LabState } from '../../../shared/model/types'
-import { healthDetailsOf, type Snapshot } from '../../../shared/formats/snapshot'
+import type { Snapshot } from '../../../shared/formats/snapshot'
 import { jsonParts } from '../../../shared/formats/json-parts'
 import { readJson } from '../../util/json'
 import { hashId } from '../../rpc/wire/hash'
@@ -74,7 +74,8 @@ function readWhole(text: string): SnapshotRead {
   const snapshot = readSnapshot(value, hashId)
   const read = record === null ? null : readLines(record, snapshot.lab)
   const warning = changeOf(value)
-  const state = snapshotState(withHealthDetails(snapshot, read))
+  // A document that was edited no longer agrees with its recording.
+  const state = (warning === undefined ? recordedState(snapshot, read) : null) ?? snapshotState(snapshot)
   return {
     snapshot: withDerivedOwners(snapshot, state),
     state,
@@ -90,14 +91,12 @@ function withDerivedOwners(snapshot: Snapshot, state: LabState): Snapshot {
   return { ...rest, keys: withOwners(snapshot.keys, state) }
 }
 
-/** An older document has no details of its health, but a recording that follows it has. */
-function withHealthDetails(snapshot: Snapshot, read: ReadRecording | null): Snapshot {
-  const { health, lab } = snapshot
-  if (health.details !== undefined || read === null || read.blocks.length === 0) return snapshot
-  const { state } = Recording.ofBlocks(read.blocks).at(lab.atMs)
+/** The state of the document's moment, from the recording that follows it. Null if that lacks the moment. */
+function recordedState({ lab: { atMs, seq } }: Snapshot, read: ReadRecording | null): LabState | null {
+  if (read === null || read.blocks.length === 0) return null
+  const { state } = Recording.ofBlocks(read.blocks).at(atMs)
   // The block of that moment may be damaged.
-  if (state.seq !== lab.seq) return snapshot
-  return { ...snapshot, health: { ...health, details: healthDetailsOf(state.health) } }
+  return state.seq >= seq && state.atMs <= atMs ? { ...state, atMs } : null
 }
 
 /** Parses or exports a text, or runs a fork. Throws if the input is invalid. */

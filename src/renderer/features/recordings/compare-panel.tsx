@@ -8,12 +8,19 @@ import { seconds } from '../../state/text/format'
 import { aboutWords, valueWords } from './difference-words'
 import { compareRecordings, LIVE, recordingNames, showSince } from './recording-actions'
 
+interface Compared {
+  comparison: Comparison
+  /** The recordings and their names, in the order of the columns. */
+  pair: readonly [string, string]
+  names: readonly string[]
+}
+
 /** Compares two recordings, aligned at their starts: whether, when and how their rings differ. */
 export function ComparePanel() {
   const recordings = useWindow((state) => state.records)
   const [a, setA] = useState(LIVE)
   const [b, setB] = useState<string | null>(null)
-  const [found, setFound] = useState<{ comparison: Comparison; one: string; other: string } | string | null>(null)
+  const [found, setFound] = useState<Compared | string | null>(null)
   const [isBusy, setBusy] = useState(false)
   const names = recordingNames()
   const other = b ?? recordings.at(-1)?.of ?? null
@@ -30,10 +37,8 @@ export function ComparePanel() {
     setBusy(false)
     const nameOf = (of: string): string => names.find(({ value }) => value === of)?.label ?? of
     // The lab lists the live recording first.
-    const [one, second] = other === LIVE ? [other, a] : [a, other]
-    setFound(
-      answer.ok ? { comparison: answer.value, one: nameOf(one), other: nameOf(second) } : failureMessage(answer.error)
-    )
+    const pair = other === LIVE ? ([other, a] as const) : ([a, other] as const)
+    setFound(answer.ok ? { comparison: answer.value, pair, names: pair.map(nameOf) } : failureMessage(answer.error))
   }
   return (
     <section aria-label="Compare">
@@ -61,7 +66,7 @@ const BRIEF_MS = 1000
 
 const isBrief = ({ sinceMs, untilMs }: Difference): boolean => untilMs !== null && untilMs - sinceMs < BRIEF_MS
 
-function Found({ comparison, one, other }: { comparison: Comparison; one: string; other: string }) {
+function Found({ comparison, pair, names: [one, other] }: Compared) {
   const { firstMs, differences, comparedMs, more } = comparison
   const [withBrief, setWithBrief] = useState(false)
   const reach = `Compared from the start of each, for ${seconds(comparedMs)}`
@@ -88,7 +93,7 @@ function Found({ comparison, one, other }: { comparison: Comparison; one: string
             </thead>
             <tbody>
               {rows.map((difference, i) => (
-                <Row key={i} {...difference} />
+                <Row key={i} difference={difference} onShow={() => void showSince(pair, difference.sinceMs)} />
               ))}
             </tbody>
           </table>
@@ -104,12 +109,12 @@ function Found({ comparison, one, other }: { comparison: Comparison; one: string
   )
 }
 
-function Row(difference: Difference) {
+function Row({ difference, onShow }: { difference: Difference; onShow: () => void }) {
   const { field, a, b, sinceMs, untilMs } = difference
   return (
     <tr>
       <td>
-        <button type="button" className="link mono" title="Show this moment" onClick={() => void showSince(sinceMs)}>
+        <button type="button" className="link mono" title="Show this moment" onClick={onShow}>
           {seconds(sinceMs)}
         </button>
       </td>

@@ -6,6 +6,7 @@ import { sendRequest, type Answer } from '../../state/queries/session'
 import { downloadExport } from '../../actions/download'
 import { failureMessage } from '../../actions/lab'
 import { labNowMs, recordShown, windowStore } from '../../state/window/lab'
+import { showFile } from '../../actions/file'
 import { goTo } from '../../actions/rewind'
 import { openSheet, toast } from '../../actions/window'
 import { bytes } from '../../state/text/format'
@@ -68,10 +69,15 @@ export function compareRecordings(a: string, b: string): Promise<Answer<'record.
   return sendRequest('record.compare', { ...(first === LIVE ? {} : { a: first }), b: second })
 }
 
-/** Shows the open recording at `sinceMs` after its start. */
-export async function showSince(sinceMs: number): Promise<void> {
-  const info = await sendRequest('record.info', recordShown())
+/** Shows one of the `compared` recordings at `sinceMs` after its start: the displayed one, or else the last. */
+export async function showSince(compared: readonly [string, string], sinceMs: number): Promise<void> {
+  const state = windowStore.get()
+  const shown = state.snapshot === null ? LIVE : state.snapshot.record?.of
+  const of = compared.find((one) => one === shown) ?? compared[1]
+  const info = await sendRequest('record.info', of === LIVE ? {} : { of })
   if (!info.ok) return toast('bad', failureMessage(info.error))
+  const opened = state.records.find((one) => one.of === of)
+  if (of !== shown && opened !== undefined) showFile(opened.file)
   openSheet(null)
   goTo(info.value.fromMs + sinceMs)
 }
@@ -79,7 +85,7 @@ export async function showSince(sinceMs: number): Promise<void> {
 /** The options for both sides of a comparison. */
 export const recordingNames = (): { value: string; label: string }[] => [
   { value: LIVE, label: 'The live lab' },
-  ...windowStore.get().records.map(({ of, fileName: name }) => ({ value: of, label: name }))
+  ...windowStore.get().records.map(({ of, file }) => ({ value: of, label: file.fileName }))
 ]
 
 export type Reach = Responses['record.info']

@@ -1,6 +1,6 @@
 /** The Traces tab: one trace as a waterfall or a space-time diagram, or the hop distribution of many lookups. */
-import { Minus, Plus } from 'lucide-react'
-import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
+import { Minus, Plus, X } from 'lucide-react'
+import { memo, useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
 import { nodeLabel } from '../../../shared/ring/ids'
 import type { LookupView } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
@@ -19,7 +19,15 @@ import { CallDetail } from './call-detail'
 import { HopsPanel } from './hops-panel'
 import { readTrace } from './read-trace'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
-import { callsOf, drawnTrace, type TraceFilter, type TraceRow, tracesOf } from '../../state/model/trace-list'
+import {
+  callRows,
+  callsOf,
+  drawnTrace,
+  newestFirst,
+  requestRows,
+  type TraceFilter,
+  type TraceRow
+} from '../../state/model/trace-list'
 import { ROW_PX, waterfallFigure, waterfallRows } from './waterfall-figure'
 import './traces.css'
 
@@ -35,19 +43,23 @@ const FORMS = [
 
 const KINDS = [{ value: '', label: 'All kinds' }, ...TRACE_KINDS.map((kind) => ({ value: kind, label: kind }))]
 const MOST_ZOOM = 16
+const REQUESTS: TraceFilter = { kind: 'request', method: '', node: '' }
 
 export function TracesTab() {
   const [form, setForm] = useState<Form>('waterfall')
-  const [filter, setFilter] = useState<TraceFilter>({ kind: 'request', method: '', node: '' })
+  const [filter, setFilter] = useState(REQUESTS)
   const [zoom, setZoom] = useState(1)
   const traffic = useLab((lab) => lab.traffic)
   const requests = useLab((lab) => lab.lookups)
   const clock = useNodeClock()
-  const rows = useMemo(() => tracesOf(clock, traffic, filter, requests), [clock, traffic, filter, requests])
+  const ofRequests = useMemo(() => requestRows(requests, filter), [requests, filter])
+  const rows = useMemo(
+    () => newestFirst([...ofRequests, ...callRows(clock, traffic, filter, requests)]),
+    [ofRequests, clock, traffic, filter, requests]
+  )
   const chosen = useWindow((state) => state.trace)
-  // The recording still has the calls of an older request after the window has dropped their events.
-  const last = requests.findLast(({ trace }) => trace !== undefined)?.trace ?? null
-  const shown = chosen ?? rows[0]?.trace ?? last
+  const shown = chosen ?? rows[0]?.trace ?? null
+  const isFiltered = filter.kind !== REQUESTS.kind || filter.method !== '' || filter.node !== ''
   return (
     <div className="tab">
       <div className="tool-row">
@@ -81,12 +93,18 @@ export function TracesTab() {
         <HopsPanel />
       ) : (
         <div className="traces">
-          <TraceList rows={rows} shown={shown} onChoose={showTrace} />
-          {shown === null ? (
-            <p className="hint padded">No trace yet: put, get or look something up.</p>
+          {rows.length === 0 ? (
+            <p className="trace-list hint padded" role="status">
+              {isFiltered ? 'No trace matches the filters.' : 'No trace yet: put, get or look something up.'}
+            </p>
           ) : (
-            <Trace key={shown} trace={shown} form={form} zoom={zoom} />
+            <ul className="trace-list scroll" aria-label="Traces">
+              {rows.map((row) => (
+                <Row key={row.trace} row={row} isShown={row.trace === shown} />
+              ))}
+            </ul>
           )}
+          {shown === null ? null : <Trace key={shown} trace={shown} form={form} zoom={zoom} />}
         </div>
       )}
     </div>
@@ -133,45 +151,45 @@ function ZoomButtons({ zoom, onZoom }: { zoom: number; onZoom: (zoom: number) =>
   )
 }
 
-/** The traces in the window's events, newest first. */
-function TraceList(props: { rows: readonly TraceRow[]; shown: number | null; onChoose: (trace: number) => void }) {
-  const { rows, shown, onChoose } = props
+/** Memoized, because a thousand requests stay the same while the rows of other traffic change with every batch. */
+const Row = memo(function Row({ row, isShown }: { row: TraceRow; isShown: boolean }) {
+  const { trace, kind, method, key, from, startedMs, tookMs, calls, hasFailed } = row
   return (
-    <ul className="trace-list scroll" aria-label="Traces">
-      {rows.map((row) => (
-        <li key={row.trace}>
-          <button
-            type="button"
-            aria-pressed={row.trace === shown}
-            title={traceWords(row)}
-            onClick={() => onChoose(row.trace)}
-          >
-            <span className="hint mono">{clockTime(row.startedMs)}</span>
-            <span className="cut">{`${row.kind === 'request' ? row.method : row.kind} ${nodeLabel(row.from)}`}</span>
-            <span className={row.failed > 0 ? 'num tone-bad' : 'num'}>{row.calls}</span>
-            <span className="num hint">{millis(row.tookMs)}</span>
-          </button>
-        </li>
-      ))}
-    </ul>
+    <li>
+      <button type="button" aria-pressed={isShown} title={traceWords(row)} onClick={() => showTrace(trace)}>
+        <span className="hint mono">{clockTime(startedMs)}</span>
+        <span className="cut">
+          {`${kind === 'request' ? method : kind} ${key ?? nodeLabel(from)}`}
+          {key === null ? null : <span className="hint">{` from ${nodeLabel(from)}`}</span>}
+        </span>
+        <span className={hasFailed ? 'num tone-bad' : 'num'}>
+          {calls?.count ?? (hasFailed ? <X size={12} role="img" aria-label="failed" /> : null)}
+        </span>
+        <span className="num hint">{millis(tookMs)}</span>
+      </button>
+    </li>
   )
-}
+})
 
-const traceWords = ({ kind, method, from, startedMs, calls, failed, tookMs, nodes }: TraceRow): string =>
-  `${kind} ${method} from ${nodeLabel(from)} at ${clockTime(startedMs)}: ${plural(calls, 'call')} to ${plural(nodes, 'node')} in ${millis(tookMs)}${failed === 0 ? '' : `, ${failed} failed`}`
+function traceWords({ kind, method, key, from, startedMs, calls, hasFailed, tookMs }: TraceRow): string {
+  const when = `from ${nodeLabel(from)} at ${clockTime(startedMs)}`
+  if (calls === null) return `${method} ${key} ${when}: ${hasFailed ? 'failed after' : 'took'} ${millis(tookMs)}`
+  const failed = hasFailed ? `, ${calls.failed} failed` : ''
+  return `${kind} ${method} ${when}: ${plural(calls.count, 'call')} to ${plural(calls.nodes, 'node')} in ${millis(tookMs)}${failed}`
+}
 
 function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'space-time'; zoom: number }) {
   const traffic = useLab((lab) => lab.traffic)
   const received = useMemo(() => callsOf(traffic, trace), [traffic, trace])
-  const [read, setRead] = useState<{ trace: number; calls: readonly TracedRpc[] }>({ trace, calls: [] })
+  const [read, setRead] = useState<readonly TracedRpc[] | string>([])
   const [selected, setSelected] = useState<number | null>(null)
   const request = useWindow((state) => requestOf(state, trace))
   const nearMs = received[0]?.startedMs ?? request?.atMs ?? null
   useEffect(() => {
     let current = true
     const load = async (): Promise<void> => {
-      const found = await readTrace(trace, nearMs)
-      if (current && found.length > 0) setRead({ trace, calls: found })
+      const found = await readTrace(trace, nearMs, request)
+      if (current) setRead(found)
     }
     // Debounce: the newest trace changes many times a second, so fetch only one that stays on screen.
     const timer = setTimeout(() => void load(), REST_MS)
@@ -179,8 +197,8 @@ function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'spac
       current = false
       clearTimeout(timer)
     }
-  }, [trace, nearMs, received.length])
-  const recorded = read.trace === trace && read.calls.length >= received.length ? read.calls : received
+  }, [trace, nearMs, request, received.length])
+  const recorded = typeof read !== 'string' && read.length >= received.length ? read : received
   const clock = useNodeClock()
   const { calls, rows } = useMemo(() => drawnTrace(clock, recorded, request), [clock, recorded, request])
   const sentAtMs = recorded.find(({ rpc }) => rpc === selected)?.startedMs ?? request?.atMs ?? 0
@@ -192,7 +210,13 @@ function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'spac
       ) : (
         <SpaceTime calls={calls} selected={selected} zoom={zoom} onSelect={setSelected} />
       )}
-      <CallDetail call={call} sentAtMs={sentAtMs} traffic={traffic} />
+      {typeof read === 'string' && recorded.length === 0 ? (
+        <p className="call-detail hint" role="status">
+          {read}
+        </p>
+      ) : (
+        <CallDetail call={call} sentAtMs={sentAtMs} traffic={traffic} />
+      )}
     </div>
   )
 }

@@ -9,7 +9,7 @@ import { pathOfHops } from '../../test/hop-path'
 import { hopsFigure, hopsOf } from './hops-figure'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
 import { EMPTY_LAB } from '../../state/model/lab-view'
-import { callsOf, drawnTrace, nextTrace, tracesOf } from '../../state/model/trace-list'
+import { callRows, callsOf, drawnTrace, nextTrace, requestRows } from '../../state/model/trace-list'
 import { piecesOf, spanOf, waterfallFigure, waterfallRows } from './waterfall-figure'
 
 const underRequest = (calls: readonly TracedRpc[], request?: LookupView) => drawnTrace(EMPTY_LAB, calls, request).rows
@@ -82,47 +82,46 @@ describe('the list', () => {
     event(call(20, 0, '5e91', '8f22', 200, { trace: 2, kind: 'maintenance', method: 'neighbours' }))
   ]
 
+  const ALL = { kind: '', method: '', node: '' }
+  const [origin, owner] = ['0a1f'.repeat(10), '8f22'.repeat(10)]
+  const request = {
+    ...{ trace: 1, op: 'get', key: 'Apple', origin, atMs: 99, tookMs: 1391, ok: true },
+    path: [{ from: origin, to: owner, via: 'owner' }]
+  } as LookupView
+
   it('gathers calls by trace, newest first', () => {
-    expect(tracesOf(EMPTY_LAB, log, { kind: '', method: '', node: '' })).toEqual([
-      expect.objectContaining({ trace: 2, kind: 'maintenance', calls: 1, nodes: 2, failed: 0 }),
-      expect.objectContaining({
-        trace: 1,
-        kind: 'request',
-        method: 'get',
-        calls: 4,
-        nodes: 5,
-        failed: 1,
-        startedMs: 100
-      })
+    expect(callRows(EMPTY_LAB, log, ALL, [])).toMatchObject([
+      { trace: 2, kind: 'maintenance', calls: { count: 1, nodes: 2, failed: 0 } },
+      { trace: 1, kind: 'request', method: 'get', calls: { count: 4, nodes: 5, failed: 1 }, startedMs: 100 }
     ])
   })
 
-  it('gives a request its own duration, which includes the time between its calls', () => {
-    const requests = [{ trace: 1, op: 'get', tookMs: 1391 } as LookupView]
-    expect(tracesOf(EMPTY_LAB, log, { kind: 'request', method: '', node: '' }, requests)).toMatchObject([
-      { tookMs: 1391 }
-    ])
+  it('lists a request once, with its key and its own duration, which includes the time between its calls', () => {
+    expect(requestRows([request], ALL)).toMatchObject([{ trace: 1, method: 'get', key: 'Apple', tookMs: 1391 }])
+    expect(callRows(EMPTY_LAB, log, ALL, [request])).toMatchObject([{ trace: 2 }])
   })
 
-  it('names a request by its operation, and finds it by that name', () => {
-    const put = event(call(30, 0, '0a1f', '5e91', 300, { trace: 3 }))
-    const requests = [{ trace: 3, op: 'put' } as LookupView]
-    const found = (method: string) =>
-      tracesOf(EMPTY_LAB, [...log, put], { kind: 'request', method, node: '' }, requests).map((row) => [
-        row.trace,
-        row.method
-      ])
-    expect(found('get')).toEqual([[1, 'get']])
-    expect(found('put')).toEqual([[3, 'put']])
-    expect(found('route')).toHaveLength(2)
+  it('keeps the row of a request when another one arrives', () => {
+    expect(requestRows([request, { ...request, trace: 3 }], ALL)[1]).toBe(requestRows([request], ALL)[0])
+  })
+
+  it('finds a request by its operation, its methods and its nodes, in either case', () => {
+    const count = (filter: object): number => requestRows([request], { ...ALL, ...filter }).length
+    expect([{ method: 'GET' }, { method: 'Read' }, { node: '8F22' }, { kind: 'request' }].map(count)).toEqual([
+      1, 1, 1, 1
+    ])
+    expect([{ method: 'put' }, { method: 'route' }, { node: '5e91' }, { kind: 'join' }].map(count)).toEqual([
+      0, 0, 0, 0
+    ])
+    const put = { ...request, op: 'put', copies: { held: 2, of: 3 } } as LookupView
+    expect(requestRows([request, put], { ...ALL, method: 'replicate' })).toMatchObject([{ method: 'put' }])
   })
 
   it('narrows by kind, by method and by node', () => {
-    const traces = (filter: object) =>
-      tracesOf(EMPTY_LAB, log, { kind: '', method: '', node: '', ...filter }).map(({ trace }) => trace)
+    const traces = (filter: object) => callRows(EMPTY_LAB, log, { ...ALL, ...filter }, []).map(({ trace }) => trace)
     expect(traces({ kind: 'maintenance' })).toEqual([2])
-    expect(traces({ method: 'stillServing' })).toEqual([1])
-    expect(traces({ node: 'c3d5' })).toEqual([1])
+    expect(traces({ method: 'stillserving' })).toEqual([1])
+    expect(traces({ node: 'C3D5' })).toEqual([1])
     expect(traces({ node: '8f22' })).toEqual([2, 1])
   })
 

@@ -173,7 +173,7 @@ describe('backfilled history', () => {
     const view = backfilled(now, [user(3), { ...found, seq: 4, atMs: 4 }, rpc(5), user(11)])
     expect(view.events.map((event) => event.seq)).toEqual([3, 4, 11])
     expect(view.traffic.map((event) => event.seq)).toEqual([5])
-    expect(view.lookups).toEqual([found.lookup])
+    expect(view.lookups).toEqual([{ ...found.lookup, seq: 4 }])
     expect(backfilled(view, [user(3)]).events).toBe(view.events)
   })
 })

@@ -1,6 +1,7 @@
 /** The window's copy of the lab state, and the pure reducer that applies updates to it. */
 import { TRAFFIC_TYPES, type Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
+import { MAX_LISTED_REQUESTS } from '../../../shared/ring/limits'
 import { foldBatch, inRingOrder } from '../../../shared/model/lab-state'
 import type { SecondSample, Timeline, WriteSample } from '../../../shared/recording/types'
 import { joinedWrites, writesAfter } from '../../../shared/recording/writes'
@@ -10,7 +11,6 @@ import type { Update, Batch } from '../../../shared/model/schemas/stream'
 /** Limits on the history that the window retains. */
 export const MAX_EVENTS = 5_000
 export const MAX_TRAFFIC = 1_500
-export const MAX_LOOKUPS = 1_000
 export const MAX_RATES = 14_400
 export const MAX_NODE_RATES = 60
 export const MAX_SECONDS = 3600
@@ -29,6 +29,9 @@ export interface Gap {
   atMs: number
 }
 
+/** A completed request, with the number of its event. */
+export type LoggedLookup = LookupView & { seq: number }
+
 /** Everything the window shows about a ring, live or from a file. */
 export interface LabView extends LabState {
   /** False until the first state arrives. All other fields are empty until then. */
@@ -43,7 +46,7 @@ export interface LabView extends LabState {
   /** Recent RPC, record and stabilization events, oldest first. */
   traffic: readonly Recorded[]
   /** Completed requests, oldest first. */
-  lookups: readonly LookupView[]
+  lookups: readonly LoggedLookup[]
   /** RPCs in the ring over time, oldest first; the bucket still open is `rateOpen`. */
   rates: readonly RateSample[]
   rateOpen: RateSample
@@ -136,6 +139,7 @@ function applyState(view: LabView, state: LabState, nowMs: number): Applied {
       clockLag: state.clockLag,
       followed: state.followed,
       recordsActions: state.recordsActions,
+      hasEndedRecording: state.hasEndedRecording,
       flights: state.flights,
       stabilizeAt: state.stabilizeAt,
       loaded: true,
@@ -163,7 +167,7 @@ function applyBatch(view: LabView, batch: Batch, nowMs: number): Applied {
     byId: state.nodes === view.nodes ? view.byId : indexed(state.nodes),
     events: bounded(view.events, log, MAX_EVENTS),
     traffic: traffic.length === 0 ? view.traffic : recentTraffic([...view.traffic, ...traffic]),
-    lookups: bounded(view.lookups, log.flatMap(lookupOf), MAX_LOOKUPS),
+    lookups: bounded(view.lookups, log.flatMap(lookupOf), MAX_LISTED_REQUESTS),
     writes: writesAfter(view.writes, traffic),
     ...countRates(view, batch),
     ...countSeconds(view, batch),
@@ -181,13 +185,17 @@ export function backfilled(view: LabView, recorded: readonly Recorded[]): LabVie
     recorded.filter((event) => !isTraffic(event)),
     (all) => all.slice(-MAX_EVENTS)
   )
-  const found = log.flatMap(lookupOf)
   return {
-    ...view,
+    ...withRequests(view, recorded),
     events: log,
-    traffic: merged(view.traffic, recorded.filter(isTraffic), recentTraffic),
-    lookups: found.length > view.lookups.length ? found.slice(-MAX_LOOKUPS) : view.lookups
+    traffic: merged(view.traffic, recorded.filter(isTraffic), recentTraffic)
   }
+}
+
+/** Merges in the requests among `recorded`. They reach further back than the log. Pure. */
+export function withRequests(view: LabView, recorded: readonly Recorded[]): LabView {
+  const lookups = merged(view.lookups, recorded.flatMap(lookupOf), (all) => all.slice(-MAX_LISTED_REQUESTS))
+  return { ...view, lookups }
 }
 
 /** Merges in samples that predate the subscription, and keeps the seconds that the view counted itself. Pure. */
@@ -213,7 +221,7 @@ export function withTimeline(before: LabView, { seconds, lags, writes, events }:
   }
 }
 
-/** The latest traffic, and the latest calls of requests, which maintenance would push out within a minute or two. */
+/** The latest traffic, and the latest calls of requests and loads, which maintenance would push out within a minute or two. */
 function recentTraffic(all: readonly Recorded[]): readonly Recorded[] {
   let requestCalls = 0
   const isRetained = (event: Recorded, newer: number): boolean =>
@@ -221,11 +229,11 @@ function recentTraffic(all: readonly Recorded[]): readonly Recorded[] {
   return all.toReversed().filter(isRetained).reverse()
 }
 
-function merged(
-  have: readonly Recorded[],
-  more: readonly Recorded[],
-  trim: (all: readonly Recorded[]) => readonly Recorded[]
-): readonly Recorded[] {
+function merged<T extends { seq: number }>(
+  have: readonly T[],
+  more: readonly T[],
+  trim: (all: readonly T[]) => readonly T[]
+): readonly T[] {
   const known = new Set(have.map((event) => event.seq))
   const added = more.filter((event) => !known.has(event.seq))
   if (added.length === 0) return have
@@ -248,7 +256,8 @@ function stableHealth(before: HealthView, health: HealthView): HealthView {
   return JSON.stringify(before) === JSON.stringify(health) ? before : health
 }
 
-const lookupOf = (event: Recorded) => (event.type === 'lookup' ? [event.lookup] : [])
+const lookupOf = (event: Recorded): LoggedLookup[] =>
+  event.type === 'lookup' ? [{ ...event.lookup, seq: event.seq }] : []
 
 function bounded<T>(old: readonly T[], more: readonly T[], max: number): readonly T[] {
   if (more.length === 0) return old

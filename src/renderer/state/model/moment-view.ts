@@ -7,9 +7,11 @@ export function momentView(moment: Responses['record.moment'], live: LabView, no
   const { view } = applyUpdate(EMPTY_LAB, { kind: 'state', state: moment.state }, nowMs)
   const { atMs, seq } = moment.state
   const isThen = (one: { atMs: number }): boolean => one.atMs <= atMs
+  const isEarlier = (one: { seq: number }): boolean => one.seq <= seq
+  // A busy ring logs hundreds of calls a second, so the live log goes further back than the moment's events.
+  const history = { events: live.events.filter(isEarlier), lookups: live.lookups.filter(isEarlier) }
   return {
-    // A busy ring logs hundreds of calls a second, so the live log goes further back than the moment's events.
-    ...backfilled({ ...view, events: live.events.filter((event) => event.seq <= seq) }, moment.events),
+    ...backfilled({ ...view, ...history }, moment.events),
     rates: live.rates.filter(isThen),
     seconds: live.seconds.filter(isThen),
     lags: live.lags.filter(isThen)

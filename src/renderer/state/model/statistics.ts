@@ -23,6 +23,12 @@ export function ringStartMs(nodes: readonly NodeView[]): number {
   return Math.min(...(up.length > 0 ? up : nodes).map(({ startedAtMs }) => startedAtMs))
 }
 
+/** The requests of the ring that has these nodes, without those of earlier rings. */
+export function ringLookups(lookups: readonly LookupView[], nodes: readonly NodeView[]): LookupView[] {
+  const sinceMs = ringStartMs(nodes)
+  return lookups.filter(({ atMs }) => atMs >= sinceMs)
+}
+
 /** Lookups by hop count, from 0 to the highest seen. */
 export function hopHistogram(lookups: readonly LookupView[]): Bar[] {
   const counts = hopCounts(lookups)

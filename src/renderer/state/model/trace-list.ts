@@ -1,7 +1,8 @@
-/** Groups the window's call events into traces, each with its first call, duration and nodes. Pure. */
+/** The rows of *Traces*: one for each recorded request, and one for each other trace among the window's calls. Pure. */
 import type { Recorded } from '../../../shared/model/events'
 import { callOnNodeClock, type NodeClock, nodeMsBetween, nodeTimeAt } from '../../../shared/model/node-clock'
-import type { Id } from '../../../shared/ring/ids'
+import { type Id, keyLabel, nodeLabel } from '../../../shared/ring/ids'
+import { keyText } from '../../../shared/ring/key-text'
 import type { LookupView } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 
@@ -12,14 +13,16 @@ export interface TraceRow {
   kind: string
   /** A request's operation, or else the method of the first call. */
   method: string
+  /** The key or id of a user's request; null for any other trace. */
+  key: string | null
   /** The caller of the first call. */
   from: Id
   /** In lab time. The duration is on the nodes' clock. */
   startedMs: number
   tookMs: number
-  calls: number
-  failed: number
-  nodes: number
+  /** Null for a user's request, whose calls are fetched when it is opened. */
+  calls: { count: number; failed: number; nodes: number } | null
+  hasFailed: boolean
 }
 
 /** An empty field matches all traces. */
@@ -34,12 +37,45 @@ const MAX_TRACES = 200
 export const isCall = (event: Recorded): event is RpcEvent =>
   event.type === 'rpc' && event.trace !== undefined && event.trace !== 0
 
-/** The traces that the calls belong to, newest first. `requests` name the operations of their traces. */
-export function tracesOf(
+/** The rows of the user's requests, newest first. */
+export function requestRows(requests: readonly LookupView[], filter: TraceFilter): TraceRow[] {
+  return requests.toReversed().flatMap((request) => {
+    const { trace, origin, path, asked = [] } = request
+    const nodes = [origin, ...path.map(({ to }) => to), ...asked.map(({ node }) => node)]
+    return trace !== undefined && fits(filter, 'request', methodsOf(request), nodes) ? requestRow(request, trace) : []
+  })
+}
+
+/** A request keeps its row object, so that a new request renders one row and not a thousand. */
+const rowsOfRequests = new WeakMap<LookupView, TraceRow>()
+
+function requestRow(request: LookupView, trace: number): TraceRow {
+  const known = rowsOfRequests.get(request)
+  if (known !== undefined) return known
+  const { op, key, target, origin, atMs, tookMs, ok } = request
+  const about = { trace, kind: 'request', method: op, key: key === null ? keyLabel(target) : keyText(key) }
+  const row = { ...about, from: origin, startedMs: atMs, tookMs, calls: null, hasFailed: !ok }
+  rowsOfRequests.set(request, row)
+  return row
+}
+
+/** A request's operation, and the methods that its route implies. */
+function methodsOf({ op, path, copies, asked = [] }: LookupView): string[] {
+  return [
+    op,
+    ...(path.some(({ via }) => via === 'finger' || via === 'successor') ? ['route'] : []),
+    ...(op === 'lookup' ? [] : [op === 'get' ? 'read' : 'write']),
+    ...(asked.some(({ role }) => role === 'copy') ? ['confirm'] : []),
+    ...(copies !== undefined && copies.of > 1 ? ['replicate'] : [])
+  ]
+}
+
+/** The rows of the latest traces among the calls in `events`, except those of `requests`, newest first. */
+export function callRows(
   clock: NodeClock,
   events: readonly Recorded[],
   filter: TraceFilter,
-  requests: readonly LookupView[] = []
+  requests: readonly LookupView[]
 ): TraceRow[] {
   const byTrace = new Map<number, RpcEvent[]>()
   for (const event of events) {
@@ -48,17 +84,19 @@ export function tracesOf(
     if (calls === undefined) byTrace.set(event.trace ?? 0, [event])
     else calls.push(event)
   }
-  const requestOf = new Map(requests.map((request) => [request.trace, request]))
+  for (const { trace = 0 } of requests) byTrace.delete(trace)
   const rows = [...byTrace].flatMap(([trace, calls]) => {
-    const request = requestOf.get(trace)
-    const operation = request?.op ?? operationOf(calls)
-    if (!fits(calls, operation, filter)) return []
-    const row = rowOf(clock, trace, calls, operation)
-    // A request also takes time without any call, as when it waits for a takeover.
-    return [{ ...row, tookMs: request?.tookMs ?? row.tookMs }]
+    const operation = operationOf(calls)
+    const methods = [operation ?? '', ...calls.map(({ method }) => method)]
+    const nodes = calls.flatMap(({ from, to }) => [from, to])
+    return fits(filter, calls[0]?.kind, methods, nodes) ? [rowOf(clock, trace, calls, operation)] : []
   })
-  return rows.sort((a, b) => b.startedMs - a.startedMs || b.trace - a.trace).slice(0, MAX_TRACES)
+  return newestFirst(rows).slice(0, MAX_TRACES)
 }
+
+/** The rows by their start, newest first. */
+export const newestFirst = (rows: readonly TraceRow[]): TraceRow[] =>
+  rows.toSorted((a, b) => b.startedMs - a.startedMs || b.trace - a.trace)
 
 /** The operation of a request that the log lacks, such as a load's. A put and a delete both call `write`. */
 function operationOf(calls: readonly RpcEvent[]): string | null {
@@ -87,25 +125,32 @@ export function nextTrace(events: readonly Recorded[], seq: number, steps: -1 | 
   return there.sort((a, b) => (a.seq - b.seq) * steps)[0]
 }
 
-function fits(calls: readonly RpcEvent[], operation: string | null, { kind, method, node }: TraceFilter): boolean {
-  if (kind !== '' && calls[0]?.kind !== kind) return false
-  if (method !== '' && method !== operation && !calls.some((call) => call.method === method)) return false
-  return node === '' || calls.some(({ from, to }) => from.startsWith(node) || to.startsWith(node))
+function fits(
+  filter: TraceFilter,
+  kind: string | undefined,
+  methods: readonly string[],
+  nodes: readonly Id[]
+): boolean {
+  const has = (start: string, names: readonly string[]): boolean =>
+    start === '' || names.some((name) => name.toLowerCase().startsWith(start.toLowerCase()))
+  const hasNode = has(filter.node, nodes) || has(filter.node, nodes.map(nodeLabel))
+  return (filter.kind === '' || filter.kind === kind) && has(filter.method, methods) && hasNode
 }
 
 function rowOf(clock: NodeClock, trace: number, calls: readonly RpcEvent[], operation: string | null): TraceRow {
   const [first] = [...calls].sort((a, b) => a.startedMs - b.startedMs) as [RpcEvent]
   const endMs = Math.max(...calls.map(({ startedMs, tookMs }) => startedMs + tookMs))
+  const failed = calls.filter(({ ok }) => !ok).length
   return {
     trace,
     kind: first.kind ?? 'other',
     method: operation ?? first.method,
+    key: null,
     from: first.from,
     startedMs: first.startedMs,
     tookMs: nodeMsBetween(clock, first.startedMs, endMs),
-    calls: calls.length,
-    failed: calls.filter(({ ok }) => !ok).length,
-    nodes: new Set(calls.flatMap(({ from, to }) => [from, to])).size
+    calls: { count: calls.length, failed, nodes: new Set(calls.flatMap(({ from, to }) => [from, to])).size },
+    hasFailed: failed > 0
   }
 }
 

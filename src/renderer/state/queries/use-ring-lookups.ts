@@ -1,11 +1,8 @@
-import { useMemo } from 'react'
 import type { LookupView } from '../../../shared/model/types'
-import { ringStartMs } from '../model/statistics'
-import { useLab } from '../window/lab'
+import { ringLookups } from '../model/statistics'
+import { shallowEqual, useLab } from '../window/lab'
 
 /** The completed requests of the displayed ring, oldest first, without those of earlier rings. */
 export function useRingLookups(): readonly LookupView[] {
-  const lookups = useLab((lab) => lab.lookups)
-  const sinceMs = useLab((lab) => ringStartMs(lab.nodes))
-  return useMemo(() => lookups.filter(({ atMs }) => atMs >= sinceMs), [lookups, sinceMs])
+  return useLab((lab) => ringLookups(lab.lookups, lab.nodes), shallowEqual)
 }

@@ -47,7 +47,7 @@ export const recordShown = (state: WindowState = windowStore.get()): { of?: stri
 export const isOneMoment = ({ snapshot }: WindowState): boolean => snapshot !== null && snapshot.record === null
 
 /** Whether the displayed nodes have call rates. A snapshot does not record them, but a recording does. */
-export const hasCallRates = ({ snapshot, rewound }: WindowState): boolean => snapshot === null || rewound !== null
+export const hasCallRates = (state: WindowState): boolean => shownLab(state).load.isUnknown !== true
 
 /** The lab whose session the timeline shows: the open file's, else the live one, even during a rewind. */
 export const sessionLab = (state: WindowState): LabView => state.snapshot?.lab ?? state.live

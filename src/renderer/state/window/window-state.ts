@@ -79,7 +79,7 @@ export interface Rewound {
 /** An opened recording. `of` is its name in requests. */
 export interface OpenedName {
   of: string
-  fileName: string
+  file: OpenSnapshot
 }
 
 /** A moment that the user bookmarked. */
