@@ -1,7 +1,12 @@
 /** The reading of tables that a test cannot make the system produce. cli/test/accounts.test.ts has real sockets. */
+import { readFileSync } from 'node:fs'
 import { endianness } from 'node:os'
-import { describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Callers } from './socket-accounts'
+
+vi.mock('node:fs', () => ({ readFileSync: vi.fn<(path: string) => string>() }))
+const log = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+afterEach(() => void log.mockClear())
 
 const OWN_UID = 1000
 process.geteuid = () => OWN_UID
@@ -18,7 +23,50 @@ const ACCEPTED = LISTENER + row(SERVER, CLIENT, OWN_UID)
 
 const callerIn = (tcp: string, tcp6 = '') => new Callers((name) => (name === 'tcp' ? tcp : tcp6)).of(SOCKET)
 
+const interfaces = (...names: string[]) => names.map((name) => `${name.padStart(6)}: 0 0 0 0\n`).join('')
+const MIRRORED = interfaces('lo', 'eth0', 'loopback0')
+const failure = (code: string) => Object.assign(new Error(code), { code })
+
+/** The callers on a system that has only these files in /proc/self/net, and no /proc/net. */
+function callersWith(files: Partial<Record<string, string | Error>>): Callers {
+  vi.mocked(readFileSync).mockImplementation((path) => {
+    const file = files[String(path).replace('/proc/self/net/', '')] ?? failure('ENOENT')
+    if (file instanceof Error) throw file
+    return file
+  })
+  return new Callers()
+}
+
 describe.skipIf(endianness() === 'BE')('the caller', () => {
+  test('is found where /proc shows only processes', async () => {
+    expect(await callersWith({ tcp: ACCEPTED + row(CLIENT, SERVER, 1234) }).of(SOCKET)).toBe(1234)
+    expect(log).not.toHaveBeenCalled()
+  })
+
+  test.each([{}, { tcp: failure('EACCES') }, { tcp: HEADER }])('is served with one warning given %o', async (files) => {
+    const callers = callersWith(files)
+    expect([await callers.of(SOCKET), await callers.of(SOCKET)]).toEqual(['trusted', 'trusted'])
+    expect(log.mock.calls).toEqual([[expect.stringContaining('the account check is off')]])
+  })
+
+  test.each([
+    ['a Windows program', { tcp6: HEADER }, 'trusted'],
+    ['a Windows program, without IPv6', {}, 'trusted'],
+    ['another Linux account', { tcp: ACCEPTED + row(CLIENT, SERVER, 1234) }, 1234],
+    ['a connection that was reset', { tcp: LISTENER }, 'closed'],
+    ['a hidden table', { tcp6: failure('EACCES') }, 'unknown'],
+    ['a table that fails', { tcp6: failure('EMFILE') }, 'unknown'],
+    ['a list of interfaces that fails', { dev: failure('EMFILE') }, 'unknown'],
+    ['only similar interfaces', { dev: interfaces('lo', 'loopback01', 'myloopback0') }, 'unknown']
+  ])('in the mirrored mode of WSL, with %s', async (_, files, caller) => {
+    expect(await callersWith({ tcp: ACCEPTED, dev: MIRRORED, ...files }).of(SOCKET)).toBe(caller)
+  })
+
+  test('on another machine is not taken for a Windows program', async () => {
+    const callers = callersWith({ tcp: LISTENER + row(SERVER, '0700000A:C350', OWN_UID), dev: MIRRORED })
+    expect(await callers.of({ ...SOCKET, remoteAddress: '10.0.0.7' })).toBe('unknown')
+  })
+
   test.each([
     ['this account', ACCEPTED + row(CLIENT, SERVER, OWN_UID), 'trusted'],
     ['root', ACCEPTED + row(CLIENT, SERVER, 0), 'trusted'],

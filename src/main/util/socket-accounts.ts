@@ -1,10 +1,11 @@
-/** Finds the account behind a TCP socket of this machine, in the tables that Linux keeps in `/proc/net`. */
+/** Finds the account behind a TCP socket of this machine, in the tables that Linux keeps in `/proc/self/net`. */
 import { readFileSync } from 'node:fs'
 import { isIPv4, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 
 /**
- * Who opened a connection. `trusted`: this process's account or root, or anyone if the system has no usable tables.
+ * Who opened a connection. `trusted`: this process's account or root, a Windows program under WSL, or anyone if the
+ * system has no usable tables.
  * `closed`: the caller has closed its socket, which then has no owner. `unknown`: the tables do not list the caller. A
  * number is the uid of another account.
  */
@@ -12,7 +13,8 @@ export type Caller = 'trusted' | 'closed' | 'unknown' | number
 
 type Ends = Pick<Socket, 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort'>
 type TableName = 'tcp' | 'tcp6'
-type ReadTable = (name: TableName) => string
+/** The text of a file in `/proc/self/net`: empty if the system has none, and null if it hides the file. */
+type ReadTable = (name: TableName | 'dev') => string | null
 
 interface Row {
   readonly state: string
@@ -26,14 +28,21 @@ const ESTABLISHED = '01'
 const LISTEN = '0A'
 /** A table is not a snapshot, and may skip a row while other sockets come and go. */
 const READS = 3
-/** The errors of a system that has no such table or hides it. Others, such as EMFILE, must not turn the check off. */
-const NO_TABLE = ['ENOENT', 'EACCES', 'EPERM']
+/** The interface through which WSL's mirrored mode brings in the loopback traffic of Windows. */
+const WSL_LOOPBACK = /^ *loopback0:/m
+const LOOPBACK_ADDRESS = /^((::ffff:)?127\.|::1$)/
+const NO_CHECK =
+  "torus-lab: the account check is off, because /proc/self/net/tcp does not list this process's sockets: every account on this machine can reach its nodes"
 
-function readTable(name: TableName): string {
+const readTable: ReadTable = (name) => {
   try {
-    return readFileSync(`/proc/net/${name}`, 'latin1')
+    // A /proc that is mounted with `subset=pid` has no /proc/net.
+    return readFileSync(`/proc/self/net/${name}`, 'latin1')
   } catch (cause) {
-    if (NO_TABLE.includes((cause as NodeJS.ErrnoException).code ?? '')) return ''
+    const { code } = cause as NodeJS.ErrnoException
+    if (code === 'ENOENT') return ''
+    if (code === 'EACCES' || code === 'EPERM') return null
+    // Other errors, such as EMFILE, must not turn the check off.
     throw cause
   }
 }
@@ -57,6 +66,8 @@ function spellingsOf(address: string): Partial<Record<TableName, string>> {
 
 /** One reading of the tables. Each is read when it is first needed. */
 class Tables {
+  /** Whether the system has refused a table, which may list any socket. */
+  isPartial = false
   readonly #read: ReadTable
   readonly #texts: Partial<Record<TableName, string>> = {}
 
@@ -77,7 +88,7 @@ class Tables {
 
   #find(textIn: (name: TableName) => string): Row | undefined {
     for (const name of ['tcp', 'tcp6'] as const) {
-      const table = (this.#texts[name] ??= this.#read(name))
+      const table = (this.#texts[name] ??= this.#textOf(name))
       const at = table.indexOf(textIn(name))
       if (at < 0) continue
       const line = table.slice(table.lastIndexOf('\n', at), table.indexOf('\n', at))
@@ -85,6 +96,12 @@ class Tables {
       return { state, uid: Number(uid), inode: Number(inode) }
     }
     return undefined
+  }
+
+  #textOf(name: TableName): string {
+    const text = this.#read(name)
+    this.isPartial ||= text === null
+    return text ?? ''
   }
 }
 
@@ -95,6 +112,7 @@ export class Callers {
   #readingMs = 0
   /** Some sandboxes and emulators have tables that omit sockets. One listener of ours proves that these do not. */
   #areTablesUsable = false
+  #hasWarned = false
 
   constructor(read = readTable) {
     // An asynchronous read would take a turn of a busy event loop for each page of a table.
@@ -117,6 +135,7 @@ export class Callers {
       remotePort: localPort
     }
     let isOpen = true
+    let isPartial = false
     try {
       for (let i = 0; i < READS; i++) {
         const tables = await this.#freshTables()
@@ -125,12 +144,22 @@ export class Callers {
         const row = tables.connected(theirs)
         if (row !== undefined) return row.inode === 0 ? 'closed' : isTrusted(row.uid) ? 'trusted' : row.uid
         isOpen = tables.connected(ours)?.state === ESTABLISHED
+        isPartial ||= tables.isPartial
       }
+      if (!this.#areTablesUsable) return this.#unchecked()
+      if (!isOpen) return 'closed'
+      // Under WSL, the sockets of Windows programs are in no table.
+      const isWindows = !isPartial && LOOPBACK_ADDRESS.test(remoteAddress) && WSL_LOOPBACK.test(this.#read('dev') ?? '')
+      return isWindows ? 'trusted' : 'unknown'
     } catch {
       return 'unknown'
     }
-    if (!this.#areTablesUsable) return 'trusted'
-    return isOpen ? 'unknown' : 'closed'
+  }
+
+  #unchecked(): Caller {
+    if (!this.#hasWarned) console.error(NO_CHECK)
+    this.#hasWarned = true
+    return 'trusted'
   }
 
   /** Connections share a reading, and wait as long as the last one took, so a flood gets at most half of the thread. */

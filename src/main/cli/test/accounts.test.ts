@@ -156,7 +156,7 @@ describe.skipIf(!CAN_SWITCH_ACCOUNTS)('another account', () => {
   ])('is served where the tables are %s', async (_, table) => {
     const preload = `
       const fs = require('fs'), { readFileSync } = fs
-      fs.readFileSync = (path, ...rest) => String(path).startsWith('/proc/net/tcp') ? ${table} : readFileSync(path, ...rest)`
+      fs.readFileSync = (path, ...rest) => String(path).startsWith('/proc/self/net/tcp') ? ${table} : readFileSync(path, ...rest)`
     expect(await storesForOther(await start(['node'], preload).prints(/begins a ring: (\S+)/))).toBe(true)
   })
 
@@ -195,7 +195,7 @@ test.skipIf(process.platform !== 'linux')('a lab reads no table for the connecti
   const preload = `
     const fs = require('fs'), { readFileSync } = fs
     fs.readFileSync = (path, ...rest) => {
-      if (String(path).startsWith('/proc/net/tcp')) fs.writeFileSync('read', '')
+      if (String(path).startsWith('/proc/self/net/tcp')) fs.writeFileSync('read', '')
       return readFileSync(path, ...rest)
     }`
   const lab = await startLab(['--nodes=64', '--threads=2', '--no-open'], preload)

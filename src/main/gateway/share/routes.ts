@@ -55,7 +55,7 @@ export async function readUplinks(): Promise<string[]> {
 
 async function readTable(): Promise<string> {
   if (process.platform === 'darwin') return outputOf('/usr/sbin/netstat', ['-rn', '-f', 'inet'])
-  if (process.platform !== 'win32') return readFile('/proc/net/route', 'utf8')
+  if (process.platform !== 'win32') return readFile('/proc/self/net/route', 'utf8')
   return outputOf(windowsTool('route.exe'), ['print', '-4'])
 }
 
