@@ -9,6 +9,7 @@ import { addressReader } from './addresses'
 import { Links, proxyUrlOf } from './links'
 import type { ListenerOptions, ShareListener } from './listener'
 import { SavedLink } from './saved-link'
+import { followRingStart, labSince, type RingStart } from './shared-past'
 
 /** Shorter than the idle timeouts of HTTP clients. */
 const STATUS_WAIT_MS = 20_000
@@ -55,6 +56,7 @@ class Sharing {
   readonly #turn = new Semaphore(1)
   readonly #waiters = new Set<() => void>()
   readonly #saved: SavedLink
+  readonly #ringStart: () => RingStart | null
   readonly #readAddresses = addressReader()
   #open: { listener: ShareListener; links: Links; poll: NodeJS.Timeout } | null = null
   #revision = 0
@@ -63,6 +65,7 @@ class Sharing {
   constructor(lab: LabApi, options: ShareOptions) {
     this.#lab = lab
     this.#options = options
+    this.#ringStart = followRingStart(lab)
     this.#saved = new SavedLink(options.settingsFolder, options.secretFile)
   }
 
@@ -128,7 +131,8 @@ class Sharing {
     // Loaded on demand, so that the window opens sooner.
     const { ShareListener: Listener } = await import('./listener')
     const { rendererDir } = this.#options
-    return Listener.open({ ...options, lab: this.#lab, rendererDir, onViewers: () => this.#changed() })
+    const lab = labSince(this.#lab, this.#ringStart())
+    return Listener.open({ ...options, lab, rendererDir, onViewers: () => this.#changed() })
   }
 
   async #followNetwork(): Promise<void> {
