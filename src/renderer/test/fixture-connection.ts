@@ -45,6 +45,7 @@ export class FixtureConnection implements LabConnection {
   clock: ClockView = { rate: 1, paused: false }
   faults: FaultView[] = []
   #faultCount = 0
+  #tasks: LabState['tasks'] = []
   transfers: TransferView[] = []
   resyncs = 0
   #lookups = 0
@@ -105,7 +106,7 @@ export class FixtureConnection implements LabConnection {
       workload: null,
       nodes: ring.views(),
       transfers: this.transfers,
-      tasks: [],
+      tasks: this.#tasks,
       health: ring.health(this.atMs),
       keys: ring.keys.size,
       density: ring.density(),
@@ -313,18 +314,14 @@ export class FixtureConnection implements LabConnection {
       this.#request('lookup', key ?? '', id ?? (await hashId(key ?? '')), from),
     'key.follow': () => ({ followed: [] }),
     'key.list': (query) => keyPage(this.ring, query),
-    'key.generate': async ({ count, prefix = 'user:' }) => {
-      for (let i = 0; i < count; i++) await this.#insert(`${prefix}${10_000 + i}`, '{}', null)
-      const task = {
-        task: 't1',
-        title: `Generate ${count} keys`,
-        done: count,
-        total: count,
-        state: 'done' as const,
-        startedAtMs: this.atMs
-      }
-      this.emit([{ type: 'user', action: 'generate', text: `put × ${count}`, nodes: [] }])
-      return { task }
+    'key.import': async ({ text }) => {
+      const entries = JSON.parse(text) as { key: string; value: string }[]
+      for (const { key, value } of entries) await this.#insert(key, value, null)
+      const total = entries.length
+      const task = { task: 't1', title: 'Import', done: total, total, state: 'done', startedAtMs: this.atMs } as const
+      this.#tasks = [task]
+      this.emit([{ type: 'user', action: 'key.import', text: `import ${total} keys`, nodes: [] }])
+      return { task, notes: [] }
     },
     'clock.set': ({ rate, paused }) => {
       this.clock = { rate: rate ?? this.clock.rate, paused: paused ?? this.clock.paused }
