@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { untilStopRequested } from './stop'
 
@@ -37,6 +38,48 @@ test('one Ctrl+C that arrives twice, as npm forwards it, only requests a stop', 
   nowMs += 2000
   press()
   expect([output, exited]).toEqual(['Stopped immediately: 42 keys not handed over.\n', [130]])
+})
+
+/** Lets `ms` pass, presses Ctrl+C, and waits for its effects. */
+async function pressAfter(ms: number): Promise<void> {
+  nowMs += ms
+  press()
+  await setImmediate()
+}
+
+function stopWith(objection: string | null): { isRequested: boolean } {
+  const stop = { isRequested: false }
+  void untilStopRequested(undefined, async () => objection).then(() => (stop.isRequested = true))
+  return stop
+}
+
+test('after an objection, a second Ctrl+C requests the stop, and a third exits; each may arrive twice', async () => {
+  const stop = stopWith('Unsaved.')
+  for (const ms of [0, 300]) await pressAfter(ms)
+  expect([output, stop.isRequested]).toEqual(['Unsaved.\n', false])
+  for (const ms of [9000, 300]) await pressAfter(ms)
+  expect([output, stop.isRequested, exited]).toEqual(['Unsaved.\n', true, []])
+  await pressAfter(2000)
+  expect(exited).toEqual([130])
+})
+
+test('a Ctrl+C more than ten seconds after the objection gets it again', async () => {
+  const stop = stopWith('Unsaved.')
+  for (const ms of [0, 10_001]) await pressAfter(ms)
+  expect([output, stop.isRequested]).toEqual(['Unsaved.\nUnsaved.\n', false])
+})
+
+test('without an objection, the first Ctrl+C requests the stop', async () => {
+  const stop = stopWith(null)
+  await pressAfter(0)
+  expect([output, stop.isRequested]).toEqual(['', true])
+})
+
+test('SIGTERM requests the stop despite an objection', async () => {
+  const stop = stopWith('Unsaved.')
+  process.emit('SIGTERM', 'SIGTERM')
+  await setImmediate()
+  expect([output, stop.isRequested]).toEqual(['', true])
 })
 
 test('a stop request other than Ctrl+C never exits immediately', async () => {

@@ -25,7 +25,8 @@ import { threadedHost } from '../../cluster/thread/worker-host'
 import { openInBrowser } from '../open-browser'
 import { settingsFolder } from '../settings-folder'
 import { untilStopRequested } from '../stop'
-import { printLine } from '../terminal'
+import { printLine, remark } from '../terminal'
+import { savedByExport, stopWarning, unsavedRing } from '../unsaved-ring'
 
 export const serveCommand = defineCommand({
   options: SERVE_OPTIONS,
@@ -65,22 +66,30 @@ export interface ServeOptions extends LabStart {
 export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Promise<string>): Promise<number> {
   if (options.data !== undefined) checkDataFolder(options.data)
   const isAttached = begin !== undefined
-  const stopRequested = untilStopRequested(() =>
-    isAttached ? 'the ring keeps running' : 'the nodes did not leave'
-  ).then(
-    () =>
-      `Stopping: ${isAttached ? 'the lab closes, and the ring keeps running' : 'every node leaves and the lab closes'}.`
-  )
+  let unsaved = async (): Promise<string | null> => null
+  const objection = (): Promise<string | null> => unsaved().then((ring) => ring && stopWarning(ring))
+  const stopRequested = untilStopRequested(
+    () => (isAttached ? 'the ring keeps running' : 'the nodes did not leave'),
+    process.stdin.isTTY && process.stderr.isTTY ? objection : undefined
+  ).then(async () => {
+    const ring = await unsaved()
+    if (ring !== null) remark(`The ring was not saved: its ${ring} are discarded.`)
+    return `Stopping: ${isAttached ? 'the lab closes, and the ring keeps running' : 'every node leaves and the lab closes'}.`
+  })
   if (isAttached && options.program !== undefined) throw new OptionError('--program does not work with attach')
   const folder = options.settingsFolder ?? settingsFolder()
   const lab = await labOf(options, folder, isAttached)
+  unsaved = () => unsavedRing(lab.unsavedWork)
   const { rendererDir } = BUNDLE
-  const shareable = shareableLab(lab, {
-    rendererDir,
-    settingsFolder: folder,
-    secretFile: options.share?.secretFile,
-    onNetwork
-  })
+  const shareable = savedByExport(
+    shareableLab(lab, {
+      rendererDir,
+      settingsFolder: folder,
+      secretFile: options.share?.secretFile,
+      onNetwork
+    }),
+    lab.unsavedWork
+  )
   try {
     const begun = await begin?.(lab)
     const shared = options.share ? await startSharing(shareable, options.share) : []

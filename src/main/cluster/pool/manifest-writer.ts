@@ -23,7 +23,7 @@ export class ManifestWriter {
   }
 
   /**
-   * Ctrl+C in a terminal also makes the lab's processes leave, possibly with keys on their disks. The next run must
+   * A system shutdown also makes the lab's processes leave, possibly with keys on their disks. The next run must
    * start them, so only a leave that the lab commanded is recorded.
    */
   onProcessView(view: NodeView, isLeaveCommanded: boolean): void {

@@ -55,17 +55,19 @@ export class NodeChild {
   readonly #child: ChildProcess
   readonly #lines: string[] = []
 
-  /** `secret` signs observer tokens; random by default. */
+  /** `secret` signs observer tokens; random by default. With `sharesTerminal`, a Ctrl+C there reaches the child too. */
   constructor(
     program: NodeProgram,
     args: readonly string[],
     secret = randomBytes(32).toString('base64url'),
-    secrets: ChildSecrets = {}
+    secrets: ChildSecrets = {},
+    { sharesTerminal = true } = {}
   ) {
     this.token = mintToken(secret, 'admin')
     this.#child = spawn(program.command, [...program.args, 'node', '--json', '--observers', '-', ...args], {
       env: { ...process.env, ...program.env },
       stdio: ['pipe', 'pipe', 'pipe'],
+      detached: !sharesTerminal && process.platform !== 'win32',
       windowsHide: true
     })
     const { stdin, stdout, stderr, pid = 0 } = this.#child

@@ -54,12 +54,15 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${spec.id}`)
     const { options } = this
     const { settings } = options.known()
-    const child = new NodeChild(options.program, argsOf(spec, settings, options.allowAnyone), undefined, {
+    const secrets = {
       ring: spec.ring,
       ringId: spec.ringId,
       variant: variantOf(settings),
       passphrase: spec.folder?.passphrase
-    })
+    }
+    const args = argsOf(spec, settings, options.allowAnyone)
+    // The lab decides what Ctrl+C means, and may ask first.
+    const child = new NodeChild(options.program, args, undefined, secrets, { sharesTerminal: false })
     this.isLeaveCommanded = false
     this.#hasFolder = spec.folder !== undefined
     this.#child = child
