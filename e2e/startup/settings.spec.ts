@@ -105,7 +105,7 @@ test('lab settings are validated, saved, and applied to the live ring', { tag: '
   const livePeriodMs = async () => (await lab.call('lab.state', {})).settings.stabilizeIntervalMs
   await expect.poll(livePeriodMs).toBe(500)
   await sheet(page).getByRole('button', { name: 'Reset all' }).click()
-  await expect.poll(async () => (await lab.call('settings.get', {})).kept).toEqual(DEFAULTS)
+  await expect.poll(async () => (await lab.call('settings.get', {})).kept).toEqual({ ...DEFAULTS, keepData: true })
   await expect.poll(livePeriodMs).toBe(2000)
 })
 

@@ -97,7 +97,7 @@ export const test = base.extend<Fixtures, Workers>({
     const client = target === 'web' ? await tapLab(page, { isHeld: true }) : (await startShared()).client
     if (target === 'web') await page.goto(WEB_URL)
     // Settings would otherwise carry over from another test.
-    else await client.call('settings.reset', {})
+    else await client.call('settings.set', { keepData: false }).then(() => client.call('settings.reset', {}))
     await seedLab(client, seed)
     await use(client)
   },

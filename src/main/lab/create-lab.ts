@@ -11,7 +11,7 @@ import { threadsFor } from '../cluster/pool/thread-count'
 import { Lab } from './lab'
 import type { TextReader } from './import/reader'
 import { openSettings } from './settings/settings-file'
-import { initialSettings, inMemorySettings, withReplicas } from './settings/settings-store'
+import { initialSettings, inMemorySettings, withDataFolder, withReplicas } from './settings/settings-store'
 import { SecureRandom } from '../host/platform/secure-random'
 import { readCertificate } from '../rpc/security/certificate-folder'
 import { REAL_TIME } from '../util/timers'
@@ -68,7 +68,8 @@ export function createLab(options: CreateLabOptions): Lab {
   const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder, usualDataDir)
   // It is fixed for the run. Otherwise a host that restarts would save its nodes into the folder of another ring.
   const folder = dataDir ?? (opened.view().kept.keepData ? usualDataDir : null) ?? null
-  const settingsFile = options.replicas === undefined ? opened : withReplicas(opened, options.replicas)
+  const named = typeof dataDir === 'string' ? withDataFolder(opened, dataDir) : opened
+  const settingsFile = options.replicas === undefined ? named : withReplicas(named, options.replicas)
   const start = labStart()
   const { startedAt } = start
   const atMs = labTime(start)

@@ -35,7 +35,7 @@ export async function changeSettings(change: Request<'settings.set'>): Promise<s
   return null
 }
 
-/** Restores all defaults, including the window layout, and offers an undo. */
+/** Restores the defaults, including the window layout, and offers an undo. Saving to disk stays as it is. */
 export async function resetAllSettings(): Promise<string | null> {
   await settled
   const { preferences, settings } = windowStore.get()

@@ -244,7 +244,7 @@ export const COMMAND_TABLE = {
   'settings.get': { summary: 'Returns the saved settings', role: 'outlives' },
   'settings.set': { summary: 'Changes and saves settings', role: 'outlives', slowMotion: 'watched', recorded: 'steps' },
   'settings.reset': {
-    summary: 'Restores the default settings',
+    summary: 'Restores the default settings, except keepData',
     role: 'outlives',
     slowMotion: 'watched',
     recorded: 'steps'

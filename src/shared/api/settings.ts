@@ -66,6 +66,8 @@ export const settingsView = z.strictObject({
   /** What was wrong with the file when it was last read, or null. */
   problem: z.string().nullable(),
   /** Set if the usual data folder holds a ring that this run did not open, because saving was off. */
-  hasClosedRing: z.literal(true).optional()
+  hasClosedRing: z.literal(true).optional(),
+  /** The folder of `--data`, in which this run saves its ring whatever `keepData` says. */
+  dataFolder: z.string().optional()
 })
 export type SettingsView = z.output<typeof settingsView>

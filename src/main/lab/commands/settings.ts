@@ -24,10 +24,11 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     'settings.get': () => lab.settingsFile.view(),
     'settings.set': follow,
     'settings.reset': () => {
+      // With saving turned off, the next start would hide the user's ring.
+      const { replicas, keepData: _keepData, ...others } = DEFAULT_SAVED_SETTINGS
       // If the saved value is the default already, the ring keeps its own: an undo could not restore that.
-      const { replicas, ...others } = DEFAULT_SAVED_SETTINGS
       const keepsReplicas = lab.ring.isTemporary || replicas === lab.settingsFile.view().kept.replicas
-      return follow(keepsReplicas ? others : DEFAULT_SAVED_SETTINGS)
+      return follow(keepsReplicas ? others : { ...others, replicas })
     }
   }
 }

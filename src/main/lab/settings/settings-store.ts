@@ -54,6 +54,11 @@ export function initialSettings(file: SettingsFile, overrides: Partial<LabSettin
   return { ...DEFAULT_SETTINGS, stabilizeIntervalMs, rpcTimeoutMs, replicas, ...overrides }
 }
 
+/** Adds the folder that the command line names to the view. */
+export function withDataFolder(inner: SettingsFile, dataFolder: string): SettingsFile {
+  return { view: () => ({ ...inner.view(), dataFolder }), keep: (settings) => inner.keep(settings) }
+}
+
 /** Overrides the replication factor, without changing it in the file, until the user chooses another. */
 export function withReplicas(inner: SettingsFile, replicas: number): SettingsFile {
   let isOverridden = true

@@ -248,6 +248,13 @@ describe('the settings of a lab', () => {
     await second.close()
   })
 
+  it('keep saving the ring after a reset', async () => {
+    const lab = inlineLab()
+    await ok(lab, 'settings.set', { keepData: true, nodes: 2, replicas: 2 })
+    expect((await ok(lab, 'settings.reset', {})).kept).toEqual({ ...DEFAULT_SAVED_SETTINGS, keepData: true })
+    await lab.close()
+  })
+
   it('match the last save, even with several concurrent changes', async () => {
     const lab = inlineLab()
     await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
