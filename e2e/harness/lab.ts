@@ -4,7 +4,7 @@
  */
 import { test as base, expect } from '@playwright/test'
 import type { HarnessOptions } from './options'
-import { type Running, startProgram, stopProgram } from './process'
+import { forgetSavedItems, type Running, startProgram, stopProgram } from './process'
 
 export interface ServedLab {
   /** `http://127.0.0.1:port`, without a token. */
@@ -23,6 +23,7 @@ export function serveLab(
   more: string[] = [],
   env: Record<string, string> = {}
 ): Promise<ServedLab> {
+  forgetSavedItems()
   const args = ['out/main/cli.cjs', 'serve', '--no-open', '--port=0', `--nodes=${nodes}`, `--sample-keys=${sampleKeys}`]
   return untilServed(startProgram(process.execPath, [...args, ...more], env))
 }

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
 import { type ServedLab, serveLab, serveVirtualLab } from '../harness/lab'
+import { forgetSavedItems } from '../harness/process'
 import { tapLab, WEB_URL } from '../harness/web'
 import { type Call, SocketClient, type LabSession, enterLab } from './client'
 import { LabWindow } from './lab-window'
@@ -83,8 +84,10 @@ export const test = base.extend<Fixtures, Workers>({
       await page.addInitScript(
         (slow) => {
           const storageKey = 'torus-lab.preferences'
-          if (localStorage.getItem(storageKey) === null)
+          // A served lab moves the preferences to its folder, and a reload must not undo the test's changes.
+          if (localStorage.getItem(storageKey) === null && localStorage.getItem('test.isPrepared') === null)
             localStorage.setItem(storageKey, JSON.stringify({ callout: 7, ...slow }))
+          localStorage.setItem('test.isPrepared', 'true')
         },
         messageMs === null ? { slowMotion: 'off' } : { messageMs }
       )
@@ -126,6 +129,7 @@ export const test = base.extend<Fixtures, Workers>({
     if (target === 'web') await page.evaluate(() => window.labTap.release())
     else {
       const { session, served } = await startShared()
+      forgetSavedItems()
       await context.addCookies([session.cookie])
       await page.addInitScript((secret) => localStorage.setItem('torus-lab.door', secret), session.secret)
       await page.goto(served.origin)

@@ -1,7 +1,9 @@
 import { type IncomingMessage, STATUS_CODES, type ServerResponse } from 'node:http'
 import { escape } from 'html-escaper'
 import { secretFragment } from '../../shared/api/connection'
+import { SAVED_ITEMS_PATH } from '../../shared/api/saved-items'
 import { EDITOR_PATH } from '../../shared/programs/editor-page'
+import { isFields } from '../../shared/util/fields'
 import { readAsset, securityHeaders } from '../api/assets'
 import { callerOf } from '../util/socket-accounts'
 import { EDITOR_PAGE, type EditorPage } from './editor-page'
@@ -17,6 +19,8 @@ import {
   sessionsOf,
   targetOf
 } from './guard'
+import { readJson, send } from './rest/body'
+import { MAX_ITEM_BYTES, type SavedItemFiles } from './saved-items'
 import type { Sessions } from './sessions'
 
 export interface PagesOptions {
@@ -24,18 +28,29 @@ export interface PagesOptions {
   rendererDir: string
   sessions: Sessions
   editor: EditorPage
+  savedItems?: SavedItemFiles | undefined
 }
 
 /**
- * Answers one HTTP request: exchanges a link's token for a cookie, and serves the renderer to clients with a session.
+ * Answers one HTTP request: exchanges a link's token for a cookie, and serves the renderer and its saved items to clients
+ * with a session.
  */
 export async function servePage(
   request: IncomingMessage,
   response: ServerResponse,
-  { port, rendererDir, sessions, editor }: PagesOptions
+  { port, rendererDir, sessions, editor, savedItems }: PagesOptions
 ): Promise<void> {
   const headers = { ...securityHeaders(ownHosts(port).map((host) => `ws://${host}`)), 'cache-control': 'no-store' }
   const refuse = (refusal: HttpRefusal) => sendRefusal(request, response, refusal, headers)
+  if (request.method === 'POST' && request.url === SAVED_ITEMS_PATH && savedItems !== undefined) {
+    const denial = checkAddress(request, port) ?? checkSecret(request, port, sessions)
+    if (denial !== null) return refuse(denial)
+    const changes = await readJson(request, MAX_ITEM_BYTES).catch(() => null)
+    if (!isFields(changes))
+      return refuse({ status: 400, message: `body is not a JSON object of up to ${MAX_ITEM_BYTES} bytes` })
+    const reply = JSON.stringify(await savedItems.exchange(changes))
+    return send(request, response, 200, { ...headers, 'content-type': 'application/json; charset=utf-8' }, reply)
+  }
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return refuse({ status: 405, message: `method not allowed: ${request.method}` })
   const refusal = checkAddress(request, port)

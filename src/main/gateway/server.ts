@@ -10,6 +10,7 @@ import { type HttpRefusal, checkUpgrade, echo } from './guard'
 import { boundedServer, complain, listen, refuseSocket } from './listen'
 import { servePage } from './pages'
 import type { Rest } from './rest/rest'
+import type { SavedItemFiles } from './saved-items'
 import { Sessions } from './sessions'
 
 const CLOSE_GRACE_MS = 500
@@ -25,6 +26,8 @@ export interface GatewayOptions {
   host?: string
   /** A REST API to serve on the same port. It is closed with the gateway. */
   rest?: Rest
+  /** Where the window keeps lesson results and preferences. Default: in the browser. */
+  savedItems?: SavedItemFiles
   /** Called for each internal error while serving a request; by default it prints to stderr. */
   onFault?: (fault: string) => void
   /** How long a window may go without reading; READ_TIMEOUT_MS by default. */
@@ -44,7 +47,7 @@ export interface Gateway {
  * in a listener goes to `onFault` and closes that connection.
  */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
-  const { lab, rendererDir, port: wanted, host, rest, onFault = complain, readTimeoutMs } = options
+  const { lab, rendererDir, port: wanted, host, rest, savedItems, onFault = complain, readTimeoutMs } = options
   const sessions = new Sessions()
   const server = boundedServer()
   const port = await listen(server, wanted, host)
@@ -61,7 +64,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   rest?.listening(port)
   server.on('request', (request, response) => {
     if (rest?.api.owns(request) === true) return void rest.api.serve(request, response)
-    servePage(request, response, { port, rendererDir, sessions, editor }).catch((cause: unknown) => {
+    servePage(request, response, { port, rendererDir, sessions, editor, savedItems }).catch((cause: unknown) => {
       onFault(`request failed: ${request.method} ${echo(request.url ?? '')}: ${String(cause)}`)
       response.destroy()
     })

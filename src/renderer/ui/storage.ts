@@ -1,4 +1,5 @@
 /** The browser's storage. A page in a frame may have none, and other tabs write to it too. */
+import { changedFields, type Fields, isFields, withChanges } from '../../shared/util/fields'
 import { createStore } from './store'
 
 type Area = 'localStorage' | 'sessionStorage'
@@ -46,11 +47,6 @@ export function onStoredByOtherTab(key: string, listener: () => void): void {
   globalThis.addEventListener?.('storage', (event) => event.key === key && listener())
 }
 
-type Fields = Record<string, unknown>
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
 /** The JSON object in `text`; empty if it holds none. */
 export function fieldsIn(text: string | null | undefined): Fields {
   try {
@@ -62,12 +58,5 @@ export function fieldsIn(text: string | null | undefined): Fields {
 }
 
 /** Applies the differences between `before` and `after` to `stored`, so that other tabs' changes remain. */
-export function mergeChanges(stored: object, before: object, after: object): Fields {
-  const merged: Fields = { ...after, ...stored }
-  for (const name of Object.keys({ ...before, ...after })) {
-    const [saved, was, is] = [merged[name], (before as Fields)[name], (after as Fields)[name]]
-    if (isFields(saved) && isFields(was) && isFields(is)) merged[name] = mergeChanges(saved, was, is)
-    else if (JSON.stringify(was) !== JSON.stringify(is)) merged[name] = is
-  }
-  return merged
-}
+export const mergeChanges = (stored: object, before: object, after: object): Fields =>
+  withChanges(withChanges(after, stored), changedFields(before, after))

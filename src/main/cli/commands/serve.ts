@@ -17,6 +17,7 @@ import type { LabApi } from '../../api/lab-api'
 import { startRing } from '../../api/start-ring'
 import { labRest } from '../../gateway/rest/lab-rest'
 import type { Rest } from '../../gateway/rest/rest'
+import { SavedItemFiles } from '../../gateway/saved-items'
 import { type Gateway, openGateway } from '../../gateway/server'
 import { shareableLab } from '../../gateway/share/shareable-lab'
 import { foreign } from '../../host/data/data-folder'
@@ -95,7 +96,7 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
     const shared = options.share ? await startSharing(shareable, options.share) : []
     const { host, api } = options
     const rest = labRest(shareable, { ...api, host, version, onPorts: (ports) => void lab.setHttpPorts(ports) })
-    return await openToBrowsers({ lab: shareable, rest, shared }, options, stopRequested, begun)
+    return await openToBrowsers({ lab: shareable, rest, shared, folder }, options, stopRequested, begun)
   } finally {
     await shareable.close()
   }
@@ -142,7 +143,7 @@ async function labOf(options: ServeOptions, folder: string | undefined, isAttach
 }
 
 async function openToBrowsers(
-  { lab, rest, shared }: { lab: LabApi; rest: Rest; shared: readonly string[] },
+  { lab, rest, shared, folder }: { lab: LabApi; rest: Rest; shared: readonly string[]; folder: string | undefined },
   options: ServeOptions,
   stopRequested: Promise<string>,
   begun?: string
@@ -155,6 +156,7 @@ async function openToBrowsers(
     rendererDir: BUNDLE.rendererDir,
     port,
     rest,
+    savedItems: new SavedItemFiles(folder),
     ...(isOnePort ? { host } : {})
   }).catch((cause: Error) => {
     // An unavailable address is bad input, as it is for `node`.

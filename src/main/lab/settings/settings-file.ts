@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyEdits, modify } from 'jsonc-parser'
 import { z } from 'zod'
-import { renameOver } from '../../util/rename-over.mjs'
+import { quarantineJson } from '../../util/quarantine-json'
 import { MAX_SETTINGS_BYTES } from '../../../shared/ring/limits'
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../../shared/api/settings'
 import { messageOf } from '../../../shared/util/errors'
@@ -69,11 +69,8 @@ function read(file: string): Content {
 
 /** Renames a bad file instead of deleting it. Returns a message with its new path. */
 function quarantine(file: string, reason: string): string {
-  let target = file.replace(/\.json$/, '.bad.json')
-  for (let i = 2; existsSync(target); i++) target = file.replace(/\.json$/, `.bad-${i}.json`)
   try {
-    renameOver(file, target)
-    return `settings file set aside as ${target}: ${reason}`
+    return `settings file set aside as ${quarantineJson(file)}: ${reason}`
   } catch (cause) {
     return `settings file is invalid: ${reason}; it could not be set aside: ${messageOf(cause)}`
   }

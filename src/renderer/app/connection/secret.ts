@@ -1,4 +1,5 @@
 import { secretIn } from '../../../shared/api/connection'
+import { pageStorage } from '../../ui/storage'
 
 /** The localStorage key that saves the secret for reloads and other tabs. Unlike cookies, it is scoped by port. */
 export const SECRET_KEY = 'torus-lab.door'
@@ -19,6 +20,11 @@ export function takeSecret(
   }
   return given
 }
+
+let taken: string | undefined
+
+/** This page's secret. */
+export const pageSecret = (): string => (taken ??= takeSecret(location, history, pageStorage))
 
 function read(storage: Pick<Storage, 'getItem'> | null): string {
   try {

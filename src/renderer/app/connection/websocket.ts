@@ -9,8 +9,7 @@ import {
   socketProtocols,
   refused
 } from '../../../shared/api/connection'
-import { pageStorage } from '../../ui/storage'
-import { takeSecret } from './secret'
+import { pageSecret } from './secret'
 
 const FIRST_RETRY_MS = 250
 const SLOWEST_RETRY_MS = 4000
@@ -25,7 +24,7 @@ export interface SocketConnectionOptions {
 
 /** The options for the current page: a session cookie, and a secret that only this origin can read. */
 function pageOptions(): SocketConnectionOptions {
-  const secret = takeSecret(location, history, pageStorage)
+  const secret = pageSecret()
   return {
     connect: () => new WebSocket(`ws://${location.host}/door`, socketProtocols(secret)),
     checkSession: async () => {

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
+import { progressOf } from '../../../shared/formats/progress'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { lessonAfter } from './built-in'
-import { NO_PROGRESS, withDone } from './progress'
+import { withDone } from './progress'
+
+const NO_PROGRESS = progressOf({})
 
 const LESSONS = ['a', 'b', 'c'].map((id) => ({ id }) as Lesson)
 

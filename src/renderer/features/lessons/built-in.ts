@@ -4,7 +4,8 @@ import type { Lesson } from '../../../shared/formats/lesson'
 import { failureMessage } from '../../actions/lab'
 import { sendRequest } from '../../state/queries/session'
 import { useWindow } from '../../state/window/lab'
-import { type Progress, standing } from './progress'
+import type { Progress } from '../../../shared/formats/progress'
+import { standing } from './progress'
 
 interface BuiltIn {
   /** Empty until the lab has replied. */

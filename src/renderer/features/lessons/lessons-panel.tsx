@@ -9,9 +9,10 @@ import { showAtLeft } from '../../actions/window'
 import { firstUnfinished, useBuiltInLessons } from './built-in'
 import { chooseLessonFile, saveResults, useRefusedFile } from './lesson-files'
 import { startLesson } from './lesson-store'
-import { type Progress, questionNames, standing } from './progress'
+import type { Progress } from '../../../shared/formats/progress'
+import { questionNames, standing } from './progress'
 import { beginNaming, endNaming, setLearner, useProgress } from './progress-store'
-import { storageExpiry } from '../../ui/storage'
+import { savedItemsExpiry } from '../../ui/saved-items'
 import './lessons.css'
 
 /** The built-in lessons, the learner's progress, and a button to open other lessons. */
@@ -103,7 +104,7 @@ function FileErrors() {
 }
 
 function ExpiryNote() {
-  const expiry = storageExpiry()
+  const expiry = savedItemsExpiry()
   if (expiry === null) return null
   return (
     <p className="panel-about tone-warn">{`This browser may delete your results ${expiry}. Export them to keep them.`}</p>

@@ -1,8 +1,10 @@
 /** The results of this window's learners, and the name of the current one. */
 import { useMemo } from 'react'
-import { onStoredByOtherTab, pageStorage } from '../../ui/storage'
+import { PROGRESS_KEY } from '../../../shared/api/saved-items'
+import { claimUnnamed, mergeProgress, type Progress } from '../../../shared/formats/progress'
+import { onItemsMoved, onSavedByOtherTab, savedItems } from '../../ui/saved-items'
 import { createStore, useStore } from '../../ui/store'
-import { claimUnnamed, mergeProgress, type Progress, PROGRESS_KEY, readProgress, saveProgress } from './progress'
+import { readProgress, saveProgress } from './progress'
 
 interface Results {
   progress: Progress
@@ -13,7 +15,7 @@ interface Results {
   isNaming: boolean
 }
 
-const store = createStore<Results>({ progress: readProgress(pageStorage), isNaming: false })
+const store = createStore<Results>({ progress: readProgress(savedItems), isNaming: false })
 
 const shown = ({ progress, isNaming }: Results): Progress => (isNaming ? claimUnnamed(progress) : progress)
 
@@ -28,11 +30,12 @@ export function useProgress(): Progress {
 
 /** Changes the results and saves them. */
 export function updateProgress(change: (progress: Progress) => Progress): void {
-  store.update((state) => ({ ...state, progress: saveProgress(change(state.progress), pageStorage) }))
+  store.update((state) => ({ ...state, progress: saveProgress(change(state.progress), savedItems) }))
 }
 
-onStoredByOtherTab(PROGRESS_KEY, () =>
-  store.update((state) => ({ ...state, progress: mergeProgress(state.progress, readProgress(pageStorage)) }))
+onItemsMoved(() => store.update((state) => ({ ...state, progress: readProgress(savedItems) })))
+onSavedByOtherTab(PROGRESS_KEY, () =>
+  store.update((state) => ({ ...state, progress: mergeProgress(state.progress, readProgress(savedItems)) }))
 )
 
 /** Switches to the learner of this name. */

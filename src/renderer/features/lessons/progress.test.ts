@@ -1,15 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import {
-  claimUnnamed,
-  saveProgress,
-  NO_PROGRESS,
-  readProgress,
-  resultsCsv,
-  standing,
-  withAnswer,
-  withDone
-} from './progress'
+import { claimUnnamed, progressOf } from '../../../shared/formats/progress'
+import { saveProgress, readProgress, resultsCsv, standing, withAnswer, withDone } from './progress'
+
+const NO_PROGRESS = progressOf({})
 
 const row = (question: string, right: boolean) => ({
   lesson: 'hashing',

@@ -8,6 +8,7 @@ import { type EventWords, eventWords } from '../../../shared/wording/events'
 import { isPaddingIn } from '../model/padding'
 import type { Preferences } from './preferences'
 import { onSpeedOfOtherTab, readPreferences } from './preferences'
+import { onItemsMoved } from '../../ui/saved-items'
 import { createStore, useStore, type IsEqual } from '../../ui/store'
 import { IS_VIEWER, VIEWER_REASON } from './viewer'
 import { initialWindow, type Selection, type WindowState } from './window-state'
@@ -15,6 +16,7 @@ import { initialWindow, type Selection, type WindowState } from './window-state'
 export { shallowEqual } from '../../ui/store'
 
 export const windowStore = createStore<WindowState>(initialWindow(readPreferences()))
+onItemsMoved(() => windowStore.update((state) => ({ ...state, preferences: readPreferences() })))
 onSpeedOfOtherTab((speed) =>
   windowStore.update((state) => ({ ...state, preferences: { ...state.preferences, ...speed } }))
 )

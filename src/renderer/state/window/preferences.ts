@@ -1,6 +1,9 @@
 /** The window's preferences, saved between runs. */
 import { DEFAULT_MESSAGE_MS, MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/model/slow-motion'
-import { fieldsIn, mergeChanges, onStoredByOtherTab, pageStorage } from '../../ui/storage'
+import { PREFERENCES_KEY } from '../../../shared/api/saved-items'
+import { changedFields, withChanges } from '../../../shared/util/fields'
+import { onSavedByOtherTab, savedItems } from '../../ui/saved-items'
+import { fieldsIn } from '../../ui/storage'
 
 export type Theme = 'system' | 'dark' | 'light'
 export type Spacing = 'true' | 'even'
@@ -80,24 +83,25 @@ export const DEFAULT_PREFERENCES: Preferences = {
   callout: 0
 }
 
-const STORAGE_KEY = 'torus-lab.preferences'
-
 /** Reads the saved preferences field by field, so that an outdated or damaged field does not affect the others. */
-export function readPreferences(storage: Pick<Storage, 'getItem'> = pageStorage): Preferences {
-  const saved = fieldsIn(storage.getItem(STORAGE_KEY))
+export function readPreferences(storage: Pick<Storage, 'getItem'> = savedItems): Preferences {
+  const saved = fieldsIn(storage.getItem(PREFERENCES_KEY))
   // Up to 0.4.0, `explain: false` kept walkthroughs from starting by themselves.
   const read = sameShape(DEFAULT_PREFERENCES, saved['explain'] === false ? { slowMotion: 'off', ...saved } : saved)
   return { ...read, messageMs: Math.min(MAX_MESSAGE_MS, Math.max(MIN_MESSAGE_MS, read.messageMs)) }
 }
 
 /** Saves what changed from `before` to `after`. Other fields stay as this or another tab last saved them. */
-export function savePreferences(before: Preferences, after: Preferences, storage = pageStorage): void {
-  storage.setItem(STORAGE_KEY, JSON.stringify(mergeChanges(fieldsIn(storage.getItem(STORAGE_KEY)), before, after)))
+export function savePreferences(before: Preferences, after: Preferences, storage = savedItems): void {
+  storage.setItem(
+    PREFERENCES_KEY,
+    JSON.stringify(withChanges(fieldsIn(storage.getItem(PREFERENCES_KEY)), changedFields(before, after)))
+  )
 }
 
 /** Reports the speed and mode of slow motion when another tab saves them, because all tabs share one ring. */
 export function onSpeedOfOtherTab(listener: (speed: Pick<Preferences, 'messageMs' | 'slowMotion'>) => void): void {
-  onStoredByOtherTab(STORAGE_KEY, () => {
+  onSavedByOtherTab(PREFERENCES_KEY, () => {
     const { messageMs, slowMotion } = readPreferences()
     listener({ messageMs, slowMotion })
   })
