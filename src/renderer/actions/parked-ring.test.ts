@@ -3,7 +3,7 @@ import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
 import { connect } from '../state/queries/session'
 import { windowStore } from '../state/window/lab'
-import { forgetNode } from './lab'
+import { forgetAll, forgetNode } from './lab'
 import { noReturn, resetLab, returnToParkedRing } from './parked-ring'
 import { initialWindow } from '../state/window/window-state'
 
@@ -37,6 +37,21 @@ test('a node that is down is forgotten at once, unless its folder holds keys', a
   expect(confirmation()?.text).toContain('deleted with the 5 keys that it keeps')
   confirmation()?.run()
   expect(requestsOf('node.forget')).toEqual([...atOnce, { node: c?.id, confirm: true }])
+})
+
+test.each([
+  [0, [{}], undefined],
+  [5, [], 'Forget 2 stopped nodes?']
+])('all stopped nodes are forgotten at once, unless a folder holds keys: %i', async (savedKeys, atOnce, title) => {
+  const [a, b, running] = [...connection.ring.nodes.values()]
+  Object.assign(a ?? {}, { state: 'crashed', savedKeys: 0 })
+  Object.assign(b ?? {}, { state: 'crashed', savedKeys })
+  Object.assign(running ?? {}, { savedKeys: 9 })
+  disconnect = connect(connection)
+  await forgetAll()
+  expect([requestsOf('node.forgetAll'), confirmation()?.title]).toEqual([atOnce, title])
+  confirmation()?.run()
+  expect(requestsOf('node.forgetAll')).toEqual([{}])
 })
 
 test('a reset warns that the parked ring is deleted too, and offers to bring it back', async () => {
