@@ -3,6 +3,13 @@ import type { TaskView } from '../../shared/model/types'
 import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { LabModel } from './state/model'
 
+/** Ends a command whose task was cancelled. The task shows that, so it is not logged as an error. */
+export class TaskCancelled extends LabFailure {
+  constructor(message: string) {
+    super('cancelled', message)
+  }
+}
+
 export class LabTasks {
   readonly #model: LabModel
   /** The controllers of the running tasks, by name. */

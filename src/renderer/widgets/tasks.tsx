@@ -11,11 +11,12 @@ const isRunning = ({ state }: TaskView): boolean => state === 'running'
 /** Long-running tasks, each with its progress and a Cancel button. */
 export function Tasks() {
   const tasks = useLab((lab) => lab.tasks)
+  const isTemporary = useLab((lab) => lab.aside !== undefined)
   // A restore runs while the window still shows its file.
   const running = useWindow(({ live }) => live.tasks.filter(isRunning), shallowEqual)
   if (running.length > 0) return <TaskList running={running} className="task-line" />
-  // A ring returns from a lesson by a task of its own, which must not hide what the lesson cut off.
-  const last = tasks.findLast(({ state, title }) => state !== 'done' || !title.startsWith('Restore '))
+  // Tasks fill a lesson's ring and the one that returns. They must not hide what the lesson cut off.
+  const last = tasks.findLast(({ state, title }) => state !== 'done' || !(isTemporary || title.startsWith('Restore ')))
   const words = last === undefined ? null : unfinishedWords(last)
   return words === null ? null : (
     <p className="task-line tone-bad" role="alert">
@@ -52,7 +53,7 @@ export function TaskList({ running, className }: { running: readonly TaskView[];
     <ul className="task-list" aria-label="Running tasks">
       {running.map((task) => (
         <li key={task.task} className={className}>
-          <span>{task.title}</span>
+          <span>{task.isReturn ? 'Bringing your ring back' : task.title}</span>
           <span
             className="progress"
             role="progressbar"
@@ -64,9 +65,11 @@ export function TaskList({ running, className }: { running: readonly TaskView[];
             <span style={{ width: `${task.total === 0 ? 0 : (task.done / task.total) * 100}%` }} />
           </span>
           <span className="hint">{`${count(task.done)} of ${count(task.total)}`}</span>
-          <button type="button" className="button small presenter-only" onClick={() => void cancelTask(task)}>
-            Cancel
-          </button>
+          {task.isReturn ? null : (
+            <button type="button" className="button small presenter-only" onClick={() => void cancelTask(task)}>
+              Cancel
+            </button>
+          )}
         </li>
       ))}
     </ul>

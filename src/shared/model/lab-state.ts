@@ -80,6 +80,10 @@ export function foldTasks(old: TaskView[], changed: readonly TaskView[]): TaskVi
   )
 }
 
+/** A task as a host reports it, with what only the lab knows: whether it brings the user's ring back. */
+export const withPurpose = (task: TaskView, known: readonly TaskView[]): TaskView =>
+  known.some((one) => one.task === task.task && one.isReturn) ? { ...task, isReturn: true } : task
+
 function merged<T>(
   old: T[],
   changed: readonly T[],

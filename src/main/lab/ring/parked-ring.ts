@@ -181,12 +181,17 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
   } catch (cause) {
     const { code, message } = failureOf(cause)
     const before = sizeOf(planOfLiving(userRing.state, userRing.records, lab.timers.wall()))
-    const back = await unparkRing(lab, userRing).then(
-      () => `the previous ring is back: ${before}`,
-      (again: unknown) => `the previous ring did not come back: ${failureOf(again).message}`
+    const failure = await unparkRing(lab, userRing).then(
+      () => new LabFailure(code, `${message}; the previous ring is back: ${before}`),
+      // `cancelled` would tell the user that nothing is wrong.
+      (again: unknown) =>
+        new LabFailure(
+          code === 'cancelled' ? 'unavailable' : code,
+          `${message}; the previous ring did not come back: ${failureOf(again).message}`
+        )
     )
-    const failure = new LabFailure(code, `${message}; ${back}`)
-    lab.model.emit({ type: 'error', text: `restore ${sizeOf(plan)}: ${failure.message}`, nodes: [] })
+    if (failure.code !== 'cancelled')
+      lab.model.emit({ type: 'error', text: `restore ${sizeOf(plan)}: ${failure.message}`, nodes: [] })
     throw failure
   }
 }

@@ -103,7 +103,7 @@ export async function recallSaved(
  * Makes the ring match a plan: same ids, settings, latency and keys. Existing nodes and keys stay as they are. Missing
  * nodes get new servers, and missing records get new versions.
  */
-export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): Promise<Started> {
+export async function fillRing(lab: LabContext, verb: 'restore' | 'put back', plan: RingPlan): Promise<Started> {
   const { model } = lab
   const { latency, clock } = plan
   const nodes = plan.nodes.filter(({ id }) => !model.nodes.has(id))
@@ -121,9 +121,8 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
       ids.length === 0 ? { nodes: [] } : await startNodes(lab, { count: ids.length, ids, machines: machinesOf(nodes) })
     if (entries.length > 0) {
       const title = `Restore ${plural(entries.length, 'key')}`
-      checkDone(
-        await startBulk(lab, title, null, { kind: 'entries', entries }, entries.length, { ifAbsent: true }).ended
-      )
+      const options = { ifAbsent: true, isReturn: verb === 'put back' || undefined } as const
+      checkDone(await startBulk(lab, title, null, { kind: 'entries', entries }, entries.length, options).ended)
     }
     if (hung.length > 0) await lab.faults.set({ faults: [{ kind: 'hang', nodes: hung }], title: 'hang' })
     if (latency.length > 0) await lab.faults.set({ faults: delaysOf(latency), title: 'latency' })

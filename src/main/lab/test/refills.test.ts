@@ -165,7 +165,11 @@ test('after a cancelled restore, the earlier ring is at risk, and gets the waiti
   await ok(lab, 'task.cancel', { task })
   await lab.time.until(() => (refillTask()?.task ?? task) !== task, 60_000)
   expect(lab.unsavedWork.atRisk()).toEqual({ nodes: 4, keys: KEYS + 1 })
-  expect((await reply).ok).toBe(false)
+  await lab.time.until(() => refillTask()?.done !== 0, 60_000)
+  expect(refillTask()).toMatchObject({ isReturn: true })
+  expect(await reply).toMatchObject({ error: { code: 'cancelled' } })
+  expect(lab.model.tasks.at(-1)?.state).toBe('done')
+  expect(lab.model.record.timeline(5000).events.filter(({ type }) => type === 'error')).toEqual([])
   await put
   expect((await exported).keys.map(({ key }) => key)).toContain('later')
   expect(await valueOf('waiting')).toBe('1')

@@ -51,7 +51,9 @@ export const taskView = z.strictObject({
   total: count,
   state: z.enum(['running', 'done', 'cancelled', 'failed']),
   reason: z.string().optional(),
-  startedAtMs: ms
+  startedAtMs: ms,
+  /** Set if the task brings the user's own ring back. The window does not offer to cancel it. */
+  isReturn: z.literal(true).optional()
 })
 export type TaskView = z.output<typeof taskView>
 
