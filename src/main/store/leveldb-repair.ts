@@ -13,8 +13,8 @@ const FIRST_FILE = 'CURRENT'
 const LOG = /^(\d+\.log|MANIFEST-\d+)$/
 const TABLE = /^\d+\.(ldb|sst)$/
 const OTHERS = /^(LOCK|LOG|LOG\.old|\d+\.dbtmp)$/
-/** What operating systems and file managers put into any folder. */
-export const SYSTEM_FILE = /^(lost\+found|\.DS_Store|desktop\.ini|Thumbs\.db|\.directory)$/i
+/** What operating systems and file managers put into any folder. On exFAT, macOS keeps attributes in `._NAME`. */
+export const SYSTEM_FILE = /^(lost\+found|\.DS_Store|\._.+|desktop\.ini|Thumbs\.db|\.directory)$/i
 /** Every LevelDB has one of these, whereas users may name their own files `CURRENT` or `2024.log`. */
 const MARK = /^(LOCK|MANIFEST-\d+)$/
 /** Size of a log block, and of a record's header: checksum, length, type. */

@@ -65,7 +65,7 @@ test('a data folder may hold other files beside a ring, and a new one may hold l
   expect(idsIn(disk)).toEqual(nodes.sort())
 })
 
-test.each(['.DS_Store', 'desktop.ini', 'Desktop.ini', 'Thumbs.db', '.directory'])(
+test.each(['.DS_Store', 'desktop.ini', 'Desktop.ini', 'Thumbs.db', '.directory', '._lab', '._LOCK'])(
   'a folder that holds only %s counts as empty, for a lab and for a node',
   async (name) => {
     const folder = mkdtempSync(join(rings.parent, 'browsed-'))
