@@ -27,7 +27,7 @@ const RING_ID = 'member-of'
 /** Key of the node's last known neighbours. */
 const PEERS = 'peers'
 /** Key prefix of the services' durable state, and the entry that holds its disk id. */
-const DURABLE_STATE = 'cell/'
+export const DURABLE_STATE = 'cell/'
 const NAME = ''
 export const KIND = 'torus-lab node'
 /** Delay before retrying a failed write. */

@@ -9,7 +9,15 @@ import { copyTree } from '../util/copy-files'
 import { renameOver } from '../util/rename-over.mjs'
 import { type Disk, openDisk } from './disk'
 import { DiskError, reasonOf } from './disk-error'
-import { DAMAGED, type DiskStoreOptions, KIND, openDiskStore, type OpenedStore, RECORDS } from './disk-store'
+import {
+  DAMAGED,
+  DURABLE_STATE,
+  type DiskStoreOptions,
+  KIND,
+  openDiskStore,
+  type OpenedStore,
+  RECORDS
+} from './disk-store'
 import { decodeRecord } from './record-codec'
 import { hasSeal, isBlank, unsealed } from './encrypted-disk'
 
@@ -102,11 +110,20 @@ export async function holdsRecords(folder: string, node: Id | undefined): Promis
   return (await firstDiskKeyIn(folder, node)) !== null
 }
 
+/** Whether the folder holds neither records nor the state of a service. Throws DiskError if it cannot be read. */
+export async function holdsNothing(folder: string, node: Id): Promise<boolean> {
+  return (await firstDiskKeyIn(folder, node, [RECORDS, DAMAGED, DURABLE_STATE])) === null
+}
+
 /** The first disk key (id and key) in the folder; null if there is none. Throws DiskError if it cannot be read. */
-export async function firstDiskKeyIn(folder: string, node: Id | undefined): Promise<string | null> {
+export async function firstDiskKeyIn(
+  folder: string,
+  node: Id | undefined,
+  prefixes = [RECORDS, DAMAGED]
+): Promise<string | null> {
   const { disk } = await openDisk(folder, KIND, node)
   try {
-    for (const prefix of [RECORDS, DAMAGED]) for await (const [diskKey] of disk.entries(prefix)) return diskKey
+    for (const prefix of prefixes) for await (const [diskKey] of disk.entries(prefix)) return diskKey
     return null
   } finally {
     await disk.close()

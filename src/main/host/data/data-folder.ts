@@ -24,7 +24,7 @@ import {
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { FolderFailure, LabFailure } from '../protocol/failure'
-import { foreignFilesIn, nodeFoldersIn, unlistedNodes } from './unlisted-nodes'
+import { discardUnusedRing, foreignFilesIn, nodeFoldersIn, unlistedNodes } from './unlisted-nodes'
 import { asFailure, unusable } from './failures'
 import { type Manifest, openManifest } from './manifest'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
@@ -73,6 +73,7 @@ export class DataFolder {
       if (manifest.isNew) data.#unparkUnlisted()
       await data.#clearReplaced(manifest)
       await data.finishReset()
+      if (manifest.isNew) await discardUnusedRing(folder)
       await data.#compare(manifest)
       return data
     } catch (cause) {

@@ -1,10 +1,10 @@
 /** Finds what a data folder holds beyond its manifest: unlisted nodes, or files that do not belong to a lab. */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Id, idSpace, isId } from '../../../shared/ring/ids'
 import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
 import { SYSTEM_FILE } from '../../store/leveldb-repair'
-import { firstDiskKeyIn, holdsRecords } from '../../store/recovery'
+import { firstDiskKeyIn, holdsNothing, holdsRecords } from '../../store/recovery'
 import { hashId } from '../../rpc/wire/hash'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
 
@@ -42,6 +42,14 @@ export async function unlistedNodes(
     return { id, address: `127.0.0.1:${port}`, port, state: manifest === null ? 'up' : 'crashed' }
   })
   return nodes.length === 0 ? null : { nodes, bits: bits ?? (await bitsOf(folder, ids)) }
+}
+
+/** Deletes the node folders if all of them open and hold nothing, as after a first start that was killed. */
+export async function discardUnusedRing(folder: string): Promise<void> {
+  const nodes = join(folder, 'nodes')
+  const ids = nodeFoldersIn(nodes)
+  for (const id of ids) if (!(await holdsNothing(join(nodes, id), id).catch(() => false))) return
+  for (const id of ids) rmSync(join(nodes, id), { recursive: true, force: true })
 }
 
 /** Several id widths have the same number of hex digits. The id of a stored key shows which one applies. */

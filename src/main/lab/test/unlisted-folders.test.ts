@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, trun
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { startRing } from '../../api/start-ring'
+import type { Lab } from '../lab'
 import { expectAll, expectSaved, idsIn, SavedRings } from './data-folder-testing'
 import { ok } from './testing'
 
@@ -43,6 +44,47 @@ test('the id width of a ring whose node list is lost is inferred from its keys',
   expect(await rings.open(lab)).toContain('3 nodes are back')
   expect(lab.model.settings.bits).toBe(10)
   expect(lab.model.keys).toBe(20)
+})
+
+/** The folder of a lab that was killed after its nodes had made their folders, and before it had listed them. */
+async function withoutList(name: string, use: (lab: Lab) => Promise<unknown>, passphrase?: string): Promise<Lab> {
+  const folder = join(rings.parent, name)
+  const first = rings.lab(folder, 1, { passphrase })
+  await ok(first, 'lab.start', { count: 3, sampleKeys: 0 })
+  await use(first)
+  await first.close()
+  rmSync(join(folder, 'lab'), { recursive: true })
+  return rings.lab(folder, 1, { passphrase })
+}
+
+test.each([undefined, 'a long passphrase'])(
+  'empty node folders without a list give way to the usual ring (passphrase: %s)',
+  async (passphrase) => {
+    const name = `unfinished-${passphrase?.length}`
+    const lab = await withoutList(name, async () => {}, passphrase)
+    expect(await startRing(lab, { nodes: 4, sampleKeys: 10 })).toBe('4 nodes are running with 10 sample keys.')
+    expect(idsIn(join(rings.parent, name))).toEqual([...lab.model.nodes.keys()].sort())
+  }
+)
+
+const formGroup = (lab: Lab, [node = '', ...nodes]: string[]) =>
+  ok(lab, 'node.order', { node, order: { raft: { do: 'form', nodes } } })
+
+test.each<[string, (lab: Lab) => Promise<unknown>]>([
+  ['one key', (lab) => ok(lab, 'key.put', { key: 'only', value: { encoding: 'utf8', data: '1' } })],
+  ['a Raft group', (lab) => formGroup(lab, [...lab.model.nodes.keys()])]
+])('node folders without a list are all reopened if they hold %s', async (name, use) => {
+  const lab = await withoutList(name, use)
+  expect(await startRing(lab, { nodes: 4, sampleKeys: 10 })).toContain('3 nodes are back')
+})
+
+test('node folders without a list stay if one of them does not open', async () => {
+  const lab = await withoutList('unreadable', async () => {})
+  const folder = join(rings.parent, 'unreadable')
+  const ids = idsIn(folder)
+  writeFileSync(join(folder, 'nodes', ids[0]!, 'CURRENT'), 'nonsense')
+  expect(await startRing(lab, { nodes: 4, sampleKeys: 10 })).toContain('rebuilt from the folders of 3 nodes')
+  expect(idsIn(folder)).toEqual(ids)
 })
 
 test('a data folder with unrelated files is refused and left unchanged', async () => {
