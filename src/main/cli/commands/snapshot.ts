@@ -51,7 +51,7 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
   if (file === undefined || STANDARD_OUTPUT.has(file)) process.stdout.write(text)
   else {
     // The earlier file may be the last whole backup.
-    const old = warning === undefined ? null : keepAsOld(file)
+    const old = warning === undefined || (await lacksSameKeys(file, warning)) ? null : keepAsOld(file)
     if (old !== null) remark(backupNotice(file, old))
     writeNamed(file, text, { isPrivate: true })
     if (flags.json === true) printJson({ file, bytes: Buffer.byteLength(text), old: old ?? undefined })
@@ -61,8 +61,19 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
   return warning === undefined || lacksOnlyLostKeys(warning) ? EXIT.done : EXIT.failed
 }
 
+const readSnapshotText = (file: string): Promise<string> => readTextFile(file, MAX_SNAPSHOT_CHARS, decodeSnapshot)
+
+/** Whether `warning` is only about lost keys, and the file is a snapshot with the same warning. */
+async function lacksSameKeys(file: string, warning: string): Promise<boolean> {
+  if (!lacksOnlyLostKeys(warning)) return false
+  const earlier = await readSnapshotText(file)
+    .then((text) => read('snapshot', { text }))
+    .catch(() => null)
+  return earlier?.snapshot.warning === warning
+}
+
 async function checkSnapshot(flags: { json?: boolean }, file: string): Promise<number> {
-  const text = await readTextFile(file, MAX_SNAPSHOT_CHARS, decodeSnapshot).catch((cause: Error) => {
+  const text = await readSnapshotText(file).catch((cause: Error) => {
     throw new OptionError(`snapshot cannot be read: ${whyUnread(file, cause)}`)
   })
   try {

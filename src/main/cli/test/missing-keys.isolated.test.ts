@@ -1,5 +1,5 @@
 /** `snapshot export` warns if the snapshot lacks keys. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -102,6 +102,28 @@ test('the warning counts each key of three crashed nodes once, and ends when the
   for (const node of ADJACENT) await ok(lab, 'node.restart', { node })
   await keysSettled(lab, KEYS)
   expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
+})
+
+test('repeated exports of a ring with lost keys keep the earlier file only if the warning has changed', async () => {
+  const lab = await filledLab(undefined)
+  const filesAfterExport = async (...flags: string[]): Promise<string[]> => {
+    await ran('snapshot', 'export', file, ...flags)
+    return readdirSync(folder).sort()
+  }
+  await filesAfterExport()
+  await crash(lab, ADJACENT)
+  for (const flags of [[], ['--record'], []])
+    expect(await filesAfterExport(...flags)).toEqual(['ring.json', 'ring.json.old'])
+  await crash(lab, NODES.slice(3))
+  expect(await filesAfterExport()).toEqual(['ring.json', 'ring.json.2.old', 'ring.json.old'])
+})
+
+test('repeated exports with another warning keep every earlier file', async () => {
+  const ring = await cliRing(2)
+  closing.push(() => ring.close())
+  await ok(await servedLab(undefined), 'ring.attach', { address: ring.addresses[0]! })
+  for (let i = 0; i < 3; i++) await ran('snapshot', 'export', file)
+  expect(readdirSync(folder).sort()).toEqual(['ring.json', 'ring.json.2.old', 'ring.json.old'])
 })
 
 test('without a data folder, the warning advises no restart', async () => {
