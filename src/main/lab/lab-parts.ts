@@ -1,8 +1,8 @@
 /** The parts of a lab, wired together. Commands reach them through a `LabContext`. */
+import type { Id } from '../../shared/ring/ids'
 import { MAX_NODES } from '../../shared/ring/limits'
 import { type LabSettings, RING_ENDED } from '../../shared/model/types'
 import type { HostConnection } from '../host/protocol/connection'
-import { AbsentKeys } from './ring/absent-keys'
 import type { ActionWatcher } from './scenarios/action-watcher'
 import { CurrentRing } from './ring/current-ring'
 import { FaultController } from './fault-controller'
@@ -71,7 +71,8 @@ export class LabParts {
   readonly slowMotion: SlowMotion
   readonly recordings: Recordings
   readonly requests: RequestTraces
-  readonly absentKeys: AbsentKeys
+  /** The nodes whose folders could not be read when the ring was opened, and may have keys that no other node has. */
+  readonly unreadFolders = new Set<Id>()
   readonly unsavedWork: UnsavedWork
   readonly settingsFile: SettingsFile
   readonly reader: TextReader
@@ -117,7 +118,6 @@ export class LabParts {
     this.tasks = new LabTasks(model)
     this.requests = new RequestTraces(model, options.random)
     this.ring = new CurrentRing(model, () => void this.slowMotion.end().catch(() => undefined))
-    this.absentKeys = new AbsentKeys(model, host)
     this.unsavedWork = new UnsavedWork(model, host, this.ring)
     Object.freeze(this)
   }
@@ -128,7 +128,7 @@ export class LabParts {
     // The window may have begun slow motion again while the old ring was stopping.
     void this.slowMotion.end().catch(() => undefined)
     this.faults.reset()
-    this.absentKeys.clear()
+    this.unreadFolders.clear()
     this.model.restart(settings, parked)
   }
 

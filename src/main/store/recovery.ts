@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { Id } from '../../shared/ring/ids'
+import type { StoredRecord } from '../chord/messages'
 import { isVisible } from '../chord/records/records'
 import { copyTree } from '../util/copy-files'
 import { renameOver } from '../util/rename-over.mjs'
@@ -150,8 +151,11 @@ export async function checkPassphrase(folders: readonly string[], options: DiskS
   if (refusal !== undefined) throw refusal
 }
 
+/** A key in a folder, without its value. */
+export type SavedKey = Pick<StoredRecord, 'key' | 'version' | 'expiresAtMs'> & { id: Id }
+
 /** The live keys in a folder; null if it is unreadable. A folder that fails to open is read from a repaired copy. */
-export async function keysIn(folder: string, passphrase: string | undefined): Promise<string[] | null> {
+export async function keysIn(folder: string, passphrase: string | undefined): Promise<SavedKey[] | null> {
   const inPlace = await liveKeys(folder, passphrase).catch(() => null)
   if (inPlace !== null) return inPlace
   const path = await mkdtemp(join(tmpdir(), 'torus-lab-'))
@@ -165,16 +169,18 @@ export async function keysIn(folder: string, passphrase: string | undefined): Pr
   }
 }
 
-async function liveKeys(folder: string, passphrase: string | undefined): Promise<string[]> {
+async function liveKeys(folder: string, passphrase: string | undefined): Promise<SavedKey[]> {
   const { disk } = await openDisk(folder, KIND, undefined)
   try {
     if (await isBlank(disk, [RECORDS, DAMAGED])) return []
     const open = await unsealed(disk, passphrase, [RECORDS, DAMAGED], folder)
     const now = Date.now()
-    const live: string[] = []
+    const live: SavedKey[] = []
     for await (const [diskKey, bytes] of open.entries(RECORDS)) {
       const record = decodeRecord(diskKey, bytes) ?? undefined
-      if (isVisible(record, now)) live.push(record.key)
+      if (!isVisible(record, now)) continue
+      const { key, keyId: id, version, expiresAtMs } = record
+      live.push({ key, id, version, expiresAtMs })
     }
     return live
   } finally {

@@ -139,8 +139,8 @@ test('nodes that were down when the ring was opened cause a warning', async () =
   const { code, err } = await exported()
   expect(keysInFile()).toBeLessThan(KEYS)
   expect([code, err]).toEqual([
-    1,
-    `warning: snapshot may lack keys of 3 nodes that were down when the ring was opened${ADVICE}\n`
+    0,
+    `warning: snapshot lacks ${KEYS - keysInFile()} keys that no running node holds${ADVICE}\n`
   ])
 })
 
@@ -173,7 +173,7 @@ test('the warning about nodes that were down outlasts the events, and ends with 
   const lab = await servedLab(join(folder, 'data'))
   await ok(lab, 'lab.reopen', {})
   for (let i = 0; i < 6000; i++) lab.model.emit({ type: 'error', text: 'a later error', nodes: [] })
-  expect((await exported()).err).toContain('may lack keys of 3 nodes that were down when the ring was opened')
+  expect((await exported()).err).toContain(`lacks ${KEYS - keysInFile()} keys that no running node holds`)
   await ok(lab, 'node.restart', { node: ADJACENT[0]! })
   await keysSettled(lab, KEYS)
   expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])

@@ -1,9 +1,9 @@
 /** Merges the lists of keys, losses and records that several hosts return. */
-import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/api/responses'
+import type { KeyHistoryView, KeyRow } from '../../../shared/api/responses'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { Id } from '../../../shared/ring/ids'
 import { eachPaced } from '../../util/pace'
-import type { KeyPage, KeyQuery } from '../../host/protocol/operations'
+import type { KeyPage, KeyQuery, LostKey } from '../../host/protocol/operations'
 
 type Page<Row> = { total: number; rows: Row[] }
 
@@ -66,7 +66,7 @@ function orderOf({ sort, live = [] }: KeyQuery): (a: KeyRow, b: KeyRow) => numbe
 }
 
 /** Newest first. */
-export function mergeLosses(query: { offset: number; limit: number }, pages: readonly Page<LossRow>[]): Page<LossRow> {
+export function mergeLosses(query: { offset: number; limit: number }, pages: readonly Page<LostKey>[]): Page<LostKey> {
   const rows = pages.flatMap((page) => page.rows).sort((a, b) => b.atMs - a.atMs)
   const total = pages.reduce((sum, page) => sum + page.total, 0)
   return { total, rows: rows.slice(query.offset, query.offset + query.limit) }

@@ -150,7 +150,7 @@ export class RingIndex {
 
   #lost({ node, cause, sinceUs }: ReplicaChange, write: StoredRecord): void {
     const { key, keyId, expiresAtMs } = write
-    this.keys.losses.enter({ key, keyId, write, expiresAtMs, node, cause, atMs: sinceUs / 1000 })
+    this.keys.losses.recall({ key, keyId, write, expiresAtMs, node, cause, atMs: sinceUs / 1000 })
   }
 
   #answered({ key, record, atUs }: ReplicaChange): void {

@@ -20,7 +20,8 @@ import {
   free,
   holdsRecords,
   keysIn,
-  openOrRecover
+  openOrRecover,
+  type SavedKey
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { FolderFailure, LabFailure } from '../protocol/failure'
@@ -201,9 +202,9 @@ export class DataFolder {
   }
 
   /** The live keys in the folders of down nodes; null for a folder that cannot be read. */
-  async keysIn(folders: readonly string[], passphrase: string | undefined): Promise<(string[] | null)[]> {
+  async keysIn(folders: readonly string[], passphrase: string | undefined): Promise<(SavedKey[] | null)[]> {
     await this.released()
-    const keys = new Map<string, string[] | null>()
+    const keys = new Map<string, SavedKey[] | null>()
     await inParallel(folders, FOLDERS_AT_ONCE, async (folder) => {
       keys.set(folder, this.has(folder) ? await keysIn(this.folderOf(folder), passphrase) : [])
     })

@@ -17,6 +17,7 @@ import { holds, type KeyEntry, KeyLists, newestOf } from './key-lists'
 import { Losses } from './losses'
 import { noWrite, PendingWrites } from './pending-writes'
 import type { RequestOutcome } from '../../chord/routing/requests'
+import type { EarlierLoss } from '../protocol/operations'
 import type { ChangeFeed } from './change-feed'
 import { recordDigest } from './record-digest'
 import { Write } from './write'
@@ -217,6 +218,15 @@ export class KeyIndex {
   show(node: Id, records: Iterable<StoredRecord>): void {
     this.feed?.hid(node, false)
     if (this.#hidden.delete(node)) this.#assessAll(records)
+  }
+
+  /** A key was lost before this index began. It stays lost until a node stores that write or a newer one. */
+  recallLoss({ key, id: keyId, version, atMs = this.#deps.atMs(), ...rest }: EarlierLoss): void {
+    const blank = noWrite({ key, keyId })
+    const write = { ...blank, deleted: false, expiresAtMs: rest.expiresAtMs, version: version ?? blank.version }
+    const loss = { ...rest, key, keyId, write, atMs }
+    this.feed?.lost(loss)
+    this.losses.recall(loss)
   }
 
   /** The lab has requested a write of this key. */

@@ -2,11 +2,11 @@
  * The ledger of lost keys: those whose newest acknowledged write no reachable node holds. It records what happened to
  * the last holder, and which keys came back. The key index writes it; the lab counts and lists its entries.
  */
-import type { LossRow } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ring/ids'
 import type { LossCause, LossCounts } from '../../../shared/model/types'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
+import type { LostKey } from '../protocol/operations'
 
 /** The newest write of `key` became unreachable when `node` lost it because of `cause`. */
 export interface Loss {
@@ -63,9 +63,16 @@ export class Losses {
   }
 
   /** A page of the ledger, newest first. */
-  page(offset: number, limit: number): { total: number; rows: LossRow[] } {
+  page(offset: number, limit: number): { total: number; rows: LostKey[] } {
     const newest = [...this.#byKey.values()].reverse().slice(offset, offset + limit)
-    const rows = newest.map(({ key, keyId, node, cause, atMs }) => ({ key, id: keyId, node, cause, atMs }))
+    const rows = newest.map(({ key, keyId, node, cause, atMs, expiresAtMs }) => ({
+      key,
+      id: keyId,
+      node,
+      cause,
+      atMs,
+      expiresAtMs
+    }))
     return { total: this.#byKey.size, rows }
   }
 
@@ -76,6 +83,15 @@ export class Losses {
     this.#byKey.set(loss.key, isNew ? loss : { ...loss, atMs: before.atMs })
     this.#count(loss.cause, 1)
     if (isNew) this.#report('keys-lost', loss)
+  }
+
+  /** Records a loss that is already known, without reporting a change. Of two losses of a key, the newer write counts. */
+  recall(loss: Loss): void {
+    const before = this.#byKey.get(loss.key)
+    if (before !== undefined && compareVersions(before.write.version, loss.write.version) >= 0) return
+    this.forget(loss.key)
+    this.#byKey.set(loss.key, loss)
+    this.#count(loss.cause, 1)
   }
 
   /** `version` of the key is reachable. The lost version counts as recovered; a newer one supersedes the loss. */

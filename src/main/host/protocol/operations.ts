@@ -21,6 +21,7 @@ import type { ActiveFault } from '../../faults/rules'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import type { OrderAnswer, ServiceOrder } from '../../../shared/model/services/registry'
 import type { ClockView, LabSettings, LookupView, NodeRef, NodeView, TaskView } from '../../../shared/model/types'
+import type { SavedKey } from '../../store/recovery'
 import type { ManifestData, ManifestNode } from './manifest-data'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 
@@ -185,7 +186,9 @@ interface KeyOps {
   /** Public. */
   keys: { request: KeyQuery; response: KeyPage }
   /** Public. */
-  losses: { request: { offset: number; limit: number }; response: { total: number; rows: LossRow[] } }
+  losses: { request: { offset: number; limit: number }; response: { total: number; rows: LostKey[] } }
+  /** Counts keys as lost that were lost before the host began this ring. */
+  recallLosses: { request: { losses: EarlierLoss[] }; response: Record<string, never> }
   /** Public. */
   records: { request: { past?: PastTime }; response: RingRecords }
   /** Public. Which node held which replica during a span of time. */
@@ -226,7 +229,7 @@ interface DiskOps {
     response: { session: ManifestData | null; problem?: string | null; isDeleted?: boolean; intact?: Id[] }
   }
   /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
-  savedKeys: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
+  savedKeys: { request: { folders: string[] }; response: { keys: (SavedKey[] | null)[] } }
   /** Prepares the folder of a node that is about to start in its own process. */
   processFolder: { request: ProcessFolderRequest; response: ProcessFolder }
   /**
@@ -391,3 +394,9 @@ export interface RingRecords {
   /** The attached nodes whose records could not be read. Only a pool has any. */
   unread?: Id[]
 }
+
+/** A lost key, and when it would have expired; 0 for never. */
+export type LostKey = LossRow & { expiresAtMs: number }
+
+/** A loss that the host has not seen. It has a version if a folder still holds the key, and a time if that is known. */
+export type EarlierLoss = Omit<LostKey, 'atMs'> & Partial<Pick<LostKey & SavedKey, 'atMs' | 'version'>>

@@ -6,7 +6,10 @@ import type { LabContext } from '../lab-context'
 export function lossCommands(lab: LabContext): Commands<'losses'> {
   const { model } = lab
   return {
-    'losses.list': (page) => lab.host.call('losses', page),
+    'losses.list': async (page) => {
+      const { total, rows } = await lab.host.call('losses', page)
+      return { total, rows: rows.map(({ expiresAtMs: _expiresAtMs, ...row }) => row) }
+    },
     'losses.acknowledge': () => {
       const lostKeys = model.losses.keys
       const text = `acknowledge ${plural(lostKeys, 'lost key')}`

@@ -10,6 +10,7 @@ import type { Recording } from '../../recorder/recording'
 import { buildSnapshot } from '../../recorder/snapshot'
 import { Pacer } from '../../util/pace'
 import type { LabContext } from '../lab-context'
+import { isUp } from '../ring/ring-plan'
 import { type ExportFacts, exportWarning } from './export-warning'
 import { type RecordingSource, recordsAt, ringNow } from './moments'
 
@@ -28,6 +29,9 @@ export interface RecordingSize {
   bytes: number
 }
 
+const countUnreadFolders = ({ unreadFolders }: LabContext, { nodes }: LabState): number =>
+  nodes.filter((node) => !isUp(node) && unreadFolders.has(node.id)).length
+
 /** The live ring, once it is filled. */
 export async function draftNow(lab: LabContext): Promise<Draft> {
   const isRefilling = !(await lab.ring.filled())
@@ -35,9 +39,9 @@ export async function draftNow(lab: LabContext): Promise<Draft> {
   // Refuse to write a snapshot that could not be read back.
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
-  const lacking = new Set(lost)
+  const lacking = new Set(lost.map(({ key }) => key))
   if (lacking.size > 0) for (const { key, deleted } of records) if (!deleted) lacking.delete(key)
-  const unreadFolders = lab.absentKeys.unreadFolders(state, records, lost)
+  const unreadFolders = countUnreadFolders(lab, state)
   const isAttached = lab.ring.attachment !== undefined
   return {
     snapshot: snapshotOf(lab.model.record, state, records, lab.timers.wall()),
@@ -59,7 +63,7 @@ export async function draftAt(lab: LabContext, source: RecordingSource, atMs: nu
     return { records: [] }
   })
   facts.unread = unread
-  if (isThisRun) facts.unreadFolders = lab.absentKeys.unreadFolders(state, records)
+  if (isThisRun) facts.unreadFolders = countUnreadFolders(lab, state)
   await pace.rest()
   return { snapshot: snapshotOf(recording, state, records, state.startedAt + state.atMs), facts }
 }

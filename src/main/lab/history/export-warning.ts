@@ -15,7 +15,7 @@ export interface ExportFacts {
   keysError?: string
   /** The lost keys of which it has no value. Absent for a past moment, whose losses are only counted. */
   lostKeys?: number
-  /** The nodes that were down when the ring was opened, and whose folders have other keys that it lacks. */
+  /** The nodes that were down when the ring was opened, and whose folders could not be read. */
   unreadFolders: number
   /** Whether other programs run the ring. The lab then has no keys of nodes that do not answer. */
   isAttached?: boolean

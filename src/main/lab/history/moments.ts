@@ -8,7 +8,6 @@ import { LabFailure } from '../../host/protocol/failure'
 import type { RecordedKeys } from '../../host/keys/recorded-keys'
 import type { KeyQuery, PastTime, RingRecords } from '../../host/protocol/operations'
 import type { Recording } from '../../recorder/recording'
-import type { AbsentKeys } from '../ring/absent-keys'
 import type { HostCalls } from '../host-client'
 import { isUp, type StoppedRing } from '../ring/ring-plan'
 import type { LabModel } from '../state/model'
@@ -114,15 +113,13 @@ export async function keyHistoryAt(
 }
 
 /** The live ring's state and all its records at the same moment. Fetching the records may be slow. */
-export async function ringNow(
-  lab: LabHistory & { readonly absentKeys: AbsentKeys }
-): Promise<StoppedRing & RingRecords> {
+export async function ringNow(lab: LabHistory): Promise<StoppedRing & RingRecords> {
   // Once `sync` returns, the host has reported every earlier event.
   const { atMs } = await lab.host.call('sync', {})
   const state = lab.model.state()
   const { keyDigest } = lab.host
-  const [lost, read] = await Promise.all([
-    lab.absentKeys.lost(),
+  const [{ rows: lost }, read] = await Promise.all([
+    lab.model.losses.keys === 0 ? { rows: [] } : lab.host.call('losses', { offset: 0, limit: Number.MAX_SAFE_INTEGER }),
     lab.host.call('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
   ])
   return { state, ...read, keyDigest, lost }

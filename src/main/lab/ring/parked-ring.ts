@@ -12,7 +12,8 @@ import { ringNow } from '../history/moments'
 import { machinesOf } from '../virtual-nodes'
 import { attachAgain } from './attached-ring'
 import { planOfLiving, type StoppedRing, type RingPlan } from './ring-plan'
-import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startNodes } from './ring-start'
+import { recallParkedLosses, reportOutOfReach, savedKeys } from './earlier-losses'
+import { fillRing, recallSaved, sizeOf, type Started, startNodes } from './ring-start'
 import { noteOpened, showStartFailure } from './saved-ring'
 import type { RingContents } from './unsaved-work'
 
@@ -87,8 +88,8 @@ async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened
     }
     hasNothingToPark = userRing.state.nodes.length === 0
     const reopened = await reopen(lab)
-    lab.absentKeys.addLost(userRing.lost)
     const filled = await fillRing(lab, 'put back', planOfLiving(userRing.state, userRing.records, lab.timers.wall()))
+    await recallParkedLosses(lab, userRing)
     return { ...reopened, nodes: [...reopened.nodes, ...filled.nodes] }
   } catch (cause) {
     if (hasNothingToPark) throw cause
@@ -149,7 +150,7 @@ function startSaved(lab: LabContext, nodes: readonly ManifestNode[], problem: st
     const request = { count: up.length, ids, ports, machines: machinesOf(up) }
     const started = up.length === 0 ? { nodes: [] } : await startNodes(lab, request, nodes)
     if (problem !== null) lab.model.emit({ type: 'error', text: problem, nodes: [] })
-    const outOfReach = await reportOutOfReach(lab, keysIn)
+    const outOfReach = await reportOutOfReach(lab, down, keysIn)
     const troubles = [...(problem === null ? [] : [problem]), ...(started.folderErrors ?? []), ...outOfReach]
     return { nodes: started.nodes, down: down.length, ...(troubles.length === 0 ? {} : { troubles }) }
   })

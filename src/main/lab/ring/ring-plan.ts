@@ -12,7 +12,7 @@ import {
 } from '../../../shared/formats/snapshot'
 import { quoted } from '../../../shared/util/text'
 import { LabFailure } from '../../host/protocol/failure'
-import type { BulkEntry, HostRequest } from '../../host/protocol/operations'
+import type { BulkEntry, HostRequest, LostKey } from '../../host/protocol/operations'
 
 /** The start of the names of a new ring's sample keys. */
 export const SAMPLE_PREFIX = 'user:'
@@ -23,7 +23,7 @@ export interface StoppedRing {
   records: SnapshotRecord[]
   keyDigest: number
   /** The keys that it had lost. */
-  lost: string[]
+  lost: LostKey[]
   /** How the lab attached to it, if other programs run it. */
   attachment?: HostRequest<'attach'> | undefined
 }

@@ -4,10 +4,11 @@ import { delaysOf } from '../../../shared/formats/snapshot'
 import { plural } from '../../../shared/util/words'
 import { LabFailure } from '../../host/protocol/failure'
 import type { ManifestNode } from '../../host/protocol/manifest-data'
-import type { DeadNode, HostRequest } from '../../host/protocol/operations'
+import type { DeadNode, EarlierLoss, HostRequest } from '../../host/protocol/operations'
 import { checkDone, startBulk } from '../commands/key'
 import type { LabContext } from '../lab-context'
 import { machinesOf } from '../virtual-nodes'
+import { heldKeys, recallLosses, savedKeys } from './earlier-losses'
 import { isUp, type RingPlan } from './ring-plan'
 import { checkSavedRing } from './saved-ring'
 import { portOf } from '../../../shared/model/node-view'
@@ -43,31 +44,20 @@ export async function startNodes(
       : [{ ...known, state: 'failed' as const, reason, savedKeys: keysIn.get(node)?.length }]
   })
   await recallSaved(lab, dead)
-  const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
+  const held = await heldKeys(lab)
+  const losses: EarlierLoss[] = []
   const messages = folderErrors.map(({ node, text, code, folder }) => {
     const what = `node ${nodeLabel(node)}${code === undefined ? '' : ' is left out'}: ${text}`
-    const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key))
-    if (code === undefined) lab.absentKeys.addLost(alone ?? [])
-    else if (folder !== undefined) lab.absentKeys.onFolderRead(node, alone)
+    const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter(({ key }) => !held.has(key))
+    // Without a code, the node runs, but no longer has the records of its damaged folder.
+    for (const one of alone ?? []) losses.push({ ...one, node, cause: code === undefined ? 'dropped' : 'crashed' })
+    if (code !== undefined && folder !== undefined && alone === undefined) lab.unreadFolders.add(node)
     const message = folder === undefined ? what : `${what}; ${missing(alone?.length)}`
     lab.model.emit({ type: 'error', text: message, nodes: [node] })
     return message
   })
+  await recallLosses(lab, losses)
   return { nodes, folderErrors: messages }
-}
-
-/** Reports each down node whose folder has keys that no running node holds, so that they are not missed silently. */
-export async function reportOutOfReach(lab: LabContext, keysIn: ReadonlyMap<Id, string[]>): Promise<string[]> {
-  if ([...keysIn.values()].every((keys) => keys.length === 0)) return []
-  const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
-  return [...keysIn].flatMap(([node, keys]) => {
-    const alone = keys.filter((key) => !held.has(key))
-    if (alone.length === 0) return []
-    lab.absentKeys.onFolderRead(node, alone)
-    const text = `node ${nodeLabel(node)} is down: no running node has ${plural(alone.length, 'key')} of its folder; restart it`
-    lab.model.emit({ type: 'error', text, nodes: [node] })
-    return [text]
-  })
 }
 
 /** Describes how many keys exist only in an unused folder. `keys` is undefined if that is unknown. */
@@ -75,13 +65,6 @@ function missing(keys: number | undefined): string {
   if (keys === undefined) return 'the number of keys stored only there is unknown'
   if (keys === 0) return 'the other nodes have all its keys'
   return `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} stored only there, and out of reach`
-}
-
-/** The live keys in the folders of nodes that are down. Omits a folder whose keys are unknown. */
-export async function savedKeys(lab: LabContext, folders: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
-  if (folders.length === 0) return new Map()
-  const { keys } = await lab.host.call('savedKeys', { folders: [...folders] })
-  return new Map(folders.flatMap((folder, i) => (keys[i] == null ? [] : [[folder, keys[i]]])))
 }
 
 /** Adds an earlier run's dead nodes to the node list. */
@@ -107,7 +90,7 @@ export async function fillRing(lab: LabContext, verb: 'restore' | 'put back', pl
   const { model } = lab
   const { latency, clock } = plan
   const nodes = plan.nodes.filter(({ id }) => !model.nodes.has(id))
-  const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
+  const held = await heldKeys(lab)
   const entries = plan.entries.filter(({ key }) => !held.has(key))
   const ids = nodes.filter(isUp).map(({ id }) => id)
   const hung = plan.nodes.filter(({ state }) => state === 'hung').map(({ id }) => id)

@@ -60,6 +60,11 @@ export class LossNotices {
     this.#counts = {}
   }
 
+  /** Counts keys that were lost with a host before the ring was parked. */
+  addUnnamed(keys: number): void {
+    this.#withHosts += keys
+  }
+
   clear(): void {
     this.#counts = {}
     this.#withHosts = 0
