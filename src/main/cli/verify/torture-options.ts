@@ -28,8 +28,9 @@ id when the reply is lost, which happens to one in five.
 The summary reports: live nodes suspected dead; whether the ring settled within
 a minute of the last fault; acknowledged writes; keys that lost their newest
 acknowledged write; stale reads; keys whose history is not linearizable; and how
-long a key was unavailable. Data that only a killed node held (with one copy,
-all of its data) is counted separately and is not a failure.
+long a key was unavailable. A kill is skipped if it could take a majority of a
+key's holders. With one copy, the keys of a killed node are counted separately
+and are not a failure.
 Exit codes: 0 nothing lost, all histories linearizable, no unexpected exception
 and the ring settled, 1 otherwise, 2 bad option.`
 

@@ -9,6 +9,7 @@ import type { Lab } from '../../lab/lab'
 import type { SimRandom } from '../../sim/random'
 import { labClient } from '../../lab/lab-client'
 import { interruptCalls } from './interrupted-calls'
+import { killable, lifeOf } from './victims'
 
 export interface Rates {
   readonly kills: number
@@ -78,6 +79,8 @@ export class Churn {
   readonly errors: string[] = []
   /** When each excused key was lost, in ms of lab time. */
   readonly #known = new Map<string, number>()
+  /** The incarnation ids of the killed nodes. */
+  readonly #killed = new Set<string>()
   #stopped = false
 
   /** `onLoss` is called for each key whose only replica was lost with a killed node. */
@@ -161,10 +164,9 @@ export class Churn {
     return [...this.#lab.model.nodes.values()].filter((node) => node.state === 'running')
   }
 
-  /** A random running node, or null if too few are left. */
-  #victim(): NodeView | null {
-    const running = this.#running()
-    return running.length <= LEAST_RUNNING ? null : this.#random.pick(running)
+  /** One of the `candidates` at random, or null if too few nodes are left. */
+  #victim(candidates = this.#running()): NodeView | null {
+    return candidates.length === 0 || this.#running().length <= LEAST_RUNNING ? null : this.#random.pick(candidates)
   }
 
   /** Runs a lab command; null if it fails. Failures that concurrent faults explain are not counted as errors. */
@@ -176,14 +178,18 @@ export class Churn {
   }
 
   async #kill(): Promise<void> {
-    const node = this.#victim()
+    const { nodes, settings } = this.#lab.model.state()
+    const { replicas = 1 } = settings
+    const node = this.#victim(killable(nodes, replicas, this.#killed))
     if (node === null) return
+    const life = lifeOf(node) ?? node.id
+    this.#killed.add(life)
     const startMs = performance.now()
     const crashed = await this.#call('node.crash', { node: node.id })
-    if (crashed === null) return
+    if (crashed === null) return void this.#killed.delete(life)
     this.counts.kills++
     this.#later(500 + 1500 * this.#random.next(), () => this.#restart(node.id))
-    if (crashed.keysLost > 0) await this.#excuse(node.id, startMs)
+    if (replicas === 1 && crashed.keysLost > 0) await this.#excuse(node.id, startMs)
   }
 
   /** Excuses the keys that the lab lists as lost with this node. The list may gain other losses meanwhile. */
