@@ -2,14 +2,16 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { inlineLab, ok } from '../../src/main/lab/test/testing'
+import { RingClient } from '../../src/main/rpc/client/client'
 import { ringIdAt } from '../../src/main/rpc/test/test-nodes'
 import { readScenario } from '../../src/main/scenario/read'
 import { releasedPath, releasesWith } from '../../src/main/util/test/released'
 import type { Responses } from '../../src/shared/api/contract'
 import type { NodeRef } from '../../src/shared/model/types'
-import { runCli, withLab, withNode } from '../harness/built-program'
+import { CLI, runCli, withLab, withNode } from '../harness/built-program'
+import { type Running, startProgram, stopProgram } from '../harness/process'
 import { grade, gradeFacts } from './grades'
 
 const pathsIn = (folder: string, ending: string): string[] =>
@@ -73,7 +75,28 @@ describe.each(WHOLE)('%s', (version) => {
   })
 })
 
-test('every snapshot opens, with its recording', async ({ onTestFinished }) => {
+test.each(releasesWith('killed-ring'))('the folders of a ring of %s wait for each other', async (version) => {
+  const files = mkdtempSync(join(tmpdir(), 'torus-lab-released-'))
+  cpSync(releasedPath(version, 'killed-ring'), files, { recursive: true })
+  const nodes: Running[] = []
+  onTestFinished(async () => {
+    for (const node of nodes) await stopProgram(node)
+    rmSync(files, { recursive: true, force: true })
+  })
+  const start = (name: string, ...args: string[]): Running => {
+    nodes.push(startProgram(process.execPath, [CLI, 'node', '--json', '--data', join(files, name), ...args]))
+    return nodes.at(-1)!
+  }
+  const first = start('a', '--replicas', '1')
+  const { address, missing } = JSON.parse((await first.prints(/^.*"waiting".*\}$/m))[0])
+  expect(missing).toEqual(['127.0.0.1:2', '127.0.0.1:3'])
+  for (const name of ['b', 'c']) start(name, '--join', address)
+  const client = new RingClient(address)
+  onTestFinished(() => client.close())
+  for (let i = 0; i < 20; i++) expect((await vi.waitFor(() => client.get(`key-${i}`))).found).toBe(true)
+})
+
+test('every snapshot opens, with its recording', async () => {
   const lab = inlineLab()
   onTestFinished(() => lab.close())
   for (const path of pathsIn(releasedPath(), '.torus.json')) {

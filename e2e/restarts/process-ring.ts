@@ -17,6 +17,8 @@ import { ROOT, type Running, startProgram } from '../harness/process'
 
 export const CLI = join(ROOT, 'out/main/cli.cjs')
 export const SECRET = 'the-secret-of-the-observers-of-this-test'
+/** Longer than a node's own deadline for a request, so that its refusal arrives on a busy machine too. */
+const CALL_MS = 15_000
 const POLL = { interval: 100 }
 
 export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGKILL'
@@ -37,6 +39,12 @@ async function fixedPort(taken: readonly Member[]): Promise<number> {
   }
 }
 
+/** Runs a command of `torus-lab` to its end. */
+export async function runCli(...args: string[]): Promise<{ code: unknown; output: string }> {
+  const command = startProgram(process.execPath, [CLI, ...args])
+  return { code: await command.ended, output: command.output() }
+}
+
 export class Member {
   readonly address: string
   readonly folder: string
@@ -55,10 +63,10 @@ export class Member {
     return this.#running?.output() ?? ''
   }
 
-  /** Runs its command, and resolves when it serves. Rejects with its output if it exits. */
+  /** Runs its command, and resolves when it is on a ring or waits for one. Rejects with its output if it exits. */
   async start(args = this.args): Promise<void> {
     this.#running = startProgram(process.execPath, [CLI, 'node', ...args])
-    await this.#running.prints(/Press Ctrl\+C/)
+    await this.#running.prints(/Press Ctrl\+C|The ring is restarting/)
   }
 
   async stop(signal: Signal): Promise<void> {
@@ -84,7 +92,7 @@ export class Member {
   }
 
   async call<T>(work: (client: RingClient) => Promise<T>): Promise<T> {
-    const client = new RingClient(this.address)
+    const client = new RingClient(this.address, { timeoutMs: CALL_MS })
     return work(client).finally(() => client.close())
   }
 

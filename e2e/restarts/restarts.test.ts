@@ -1,20 +1,9 @@
 /** A selection from cases.ts, and the restarts in which a node must warn. */
-import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { RingClient } from '../../src/main/rpc/client/client'
-import { ROOT, startProgram } from '../harness/process'
-import { CLI, type Member, ProcessRing } from './process-ring'
+import { startProgram } from '../harness/process'
+import { CLI, type Member, ProcessRing, runCli } from './process-ring'
 import { expectReturnInTurn } from './table'
-
-async function statusAt({ address }: Member): Promise<{ code: unknown; output: string }> {
-  const status = startProgram(process.execPath, [CLI, 'status', '--at', address])
-  return { code: await status.ended, output: status.output() }
-}
-
-/** Whether the node passes the health check of Compose. */
-async function isReady({ address }: Member): Promise<boolean> {
-  return (await startProgram(process.execPath, [join(ROOT, 'resources/kubernetes/health.mjs'), address]).ended) === 0
-}
 
 test('`torus-lab ring` keeps its keys when one of its processes is killed', async () => {
   const command = startProgram(process.execPath, [CLI, 'ring', '3', '--json'])
@@ -42,48 +31,14 @@ describe.skipIf(process.platform === 'win32')('three processes', () => {
   test('the first node returns after SIGKILL and the loss of its folder', () =>
     expectReturnInTurn({ size: 3, signal: 'SIGKILL', folder: 'a lost folder' }, [0]))
 
-  test('a node returns through its former peers, and warns while they are down', async () => {
+  test('a node returns through its former peers if its join address is down', async () => {
     const ring = await ProcessRing.start(3, true)
-    const [first, second, third] = ring.members as [Member, Member, Member]
+    const [first, second] = ring.members as [Member, Member]
     await ring.write(first)
     for (const member of [first, second]) await member.stop('SIGTERM')
     await second.start()
     expect(second.log).toContain(`no node answers at join address: ${first.address}; joining through former peers`)
-    for (const member of [second, third]) await member.stop('SIGTERM')
-
     await first.start()
-    await expect.poll(() => first.log).toMatch(/started without its former peers.*torus-lab node .* --join HOST:PORT/)
-    await second.start()
-    await expect
-      .poll(async () => (await first.status()).nodes.map(({ warning }) => warning).join())
-      .toContain(`(${third.address})`)
-    await third.start()
-    await ring.expectWhole()
-  })
-
-  test('until its former peers are back, a key that the ring cannot find is unavailable at every node', async () => {
-    const ring = await ProcessRing.start(3, true)
-    const [first, second, third] = ring.members as [Member, Member, Member]
-    await ring.write(first)
-    for (const member of ring.members) await member.stop('SIGINT')
-
-    for (const member of [first, second]) {
-      await member.start()
-      await member.call(async (client) => {
-        const message = expect.stringMatching(`${third.address}.*Start them.*ten minutes`)
-        for (const key of ring.written.keys())
-          await expect(client.get(key)).rejects.toMatchObject({ code: 'unavailable', message })
-        await client.put(member.address, Buffer.from('new'))
-        expect((await client.get(member.address)).found).toBe(true)
-      })
-      expect(await isReady(member)).toBe(true)
-    }
-
-    // `read` retries a failure, but not a wrong answer.
-    const reads = [first, second].map((member) => ring.read(member))
-    await third.start()
-    expect(await Promise.all([...reads, ring.read(third)])).toEqual(ring.members.map(() => ring.written))
-    ring.written.set('never written', null)
     await ring.expectWhole()
   })
 
@@ -117,7 +72,9 @@ describe.skipIf(process.platform === 'win32')('three processes', () => {
     await expect.poll(() => second.log).toContain('this node moves to that ring and brings 12 keys along')
     expect(second.log).toContain('Stopping it hands its keys to that ring')
     const fix = `torus-lab node --listen ${first.address} --data ${first.folder}-other --join ${third.address}`
-    await expect.poll(() => statusAt(first)).toEqual({ code: 1, output: expect.stringContaining(fix) })
+    await expect
+      .poll(() => runCli('status', '--at', first.address))
+      .toEqual({ code: 1, output: expect.stringContaining(fix) })
     expect(first.log).toContain(fix)
     await ring.settled([third])
 

@@ -19,7 +19,7 @@ x-node: &node
   restart: unless-stopped
   # A node hands over its keys before it exits.
   stop_grace_period: 20s
-  # A node joins the nodes that are ready. Only node-1 may start a ring, and only if there is none.
+  # A node joins the nodes that are ready. Only node-1 may start while none is.
   command:
     - |
       join=

@@ -6,6 +6,7 @@ import type { Arc } from './arcs'
 import type { PeersDeps } from './peers'
 import type { Numbers, Tracing } from './tracing'
 import type { DurableState, Clock, Random, Store, Transport } from './ports'
+import type { RestartOptions } from './restart/ports'
 import type { RpcHandlers } from './messages'
 
 /** A node's identity and protocol parameters. */
@@ -30,6 +31,8 @@ export interface NodeOptions {
   readonly maxViews?: number
   /** The most records in one message. Default: `CHUNK_RECORDS`. The simulator lowers it, because its rings are small. */
   readonly batchRecords?: number | undefined
+  /** Keeps the roster of data folders. Omit it if the host restarts all nodes together. */
+  readonly restart?: RestartOptions | undefined
   /** Maintenance period of a stable ring, in protocol time. */
   readonly stabilizeIntervalMs: number
   /** Minimum timeout of one call between peers. */

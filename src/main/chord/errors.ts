@@ -20,9 +20,6 @@ export type ChordErrorCode =
   /** A bug in the peer: report it. */
   | 'internal'
 
-/** Begins the message of a get that found nothing in a ring that may lack keys. */
-export const EXISTENCE_UNKNOWN = 'cannot tell whether'
-
 export class ChordError extends Error {
   readonly code: ChordErrorCode
   /** The hops that the request took before it failed. */

@@ -7,6 +7,7 @@ import { checkExpiry, checkOperation, checkKeyAndId, checkValue } from './record
 import { ChordError } from './errors'
 import type { Neighbours, ReplicaMethod, RequestOf, RpcHandlers } from './messages'
 import type { NodeParts } from './parts'
+import { NO_ROSTER } from './restart/restart-steps'
 import { checkNeighbour } from './ring/foreign-rule'
 import { lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from './routing/requests'
 import { resolve, route } from './routing/lookup'
@@ -35,6 +36,7 @@ export interface ClientOperations {
 export function createHandlers(parts: NodeParts, requests: ClientOperations): RpcHandlers {
   return {
     ...ringHandlers(parts),
+    ...restartHandlers(parts),
     ...dataHandlers(parts),
     ...replicaHandlers(parts),
     ...clientHandlers(parts, requests),
@@ -49,12 +51,12 @@ export function positionOf({ ring, storage }: NodeParts): Neighbours {
 
 /** Wraps a handler so that it throws `off-ring` unless this node is on the ring. Peers treat that as a failure. */
 function requireOnRing<A, B>(
-  { ring, self }: NodeParts,
+  { ring, self, restart }: NodeParts,
   handler: (request: A, timeoutMs: number) => B
 ): (request: A, timeoutMs: number) => B {
   return (request, timeoutMs) => {
     if (ring.isOnRing) return handler(request, timeoutMs)
-    throw new ChordError('off-ring', `node is not on the ring: ${exactLabel(self.id)}`)
+    throw new ChordError('off-ring', restart?.problem ?? `node is not on the ring: ${exactLabel(self.id)}`)
   }
 }
 
@@ -91,6 +93,18 @@ function ringHandlers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
       membership.onFarewell(request)
       return {}
     })
+  }
+}
+
+function restartHandlers(parts: NodeParts): Pick<RpcHandlers, 'roster' | 'declareGone'> {
+  const { restart, life, self } = parts
+  if (restart !== undefined)
+    return { roster: (request) => restart.answer(request), declareGone: (request) => restart.declareGoneAt(request) }
+  return {
+    roster: requireOnRing(parts, () => ({ life, era: 0, folders: [], serial: 0, more: false, standing: NO_ROSTER })),
+    declareGone: () => {
+      throw new ChordError('invalid', `node is run by a lab, and waits for no folder: ${self.address}`)
+    }
   }
 }
 

@@ -13,6 +13,7 @@ import { MAX_VIEWS } from './replication/merges'
 import { RangeManager } from './replication/range-manager'
 import { Peers } from './peers'
 import { Prober } from './prober'
+import { Restart } from './restart/restart'
 import { Maintenance, type Pace } from './ring/maintenance'
 import { Membership } from './ring/membership'
 import { Ring } from './ring/ring'
@@ -46,6 +47,8 @@ export interface NodeParts {
   /** Serves this node's key ranges and keeps their views in step with the ring. */
   readonly ranges: RangeManager
   readonly membership: Membership
+  /** Present if the node keeps the roster of data folders. */
+  readonly restart: Restart | undefined
   readonly services: Services
   readonly maintenance: Maintenance
 }
@@ -103,14 +106,16 @@ export function makeParts(
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
   const reachabilityChanged = (): void => environment.reachabilityChanged?.()
   const shared = { self, life, peers, ring, lookup, membership, storage, prober, clock, random }
-  const hooks = { check, emit, wake, giveAhead, isHung, reachabilityChanged }
-  const ranges = new RangeManager({ ...shared, ...hooks, tombstoneMs, maxViews, batchRecords })
+  const hooks = { check, emit, wake, giveAhead, isHung, reachabilityChanged, restart: () => restart }
+  const ranges: RangeManager = new RangeManager({ ...shared, ...hooks, tombstoneMs, maxViews, batchRecords })
+  const restart: Restart | undefined =
+    options.restart && new Restart({ ...shared, store, ranges, durableState, reachabilityChanged }, options.restart)
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })
   const writes = { tickets: new Tickets(clock), floors: new Floors(self.id, clock) }
   const routing = { policy, tracing, peers, ring, fingers, fingerInvalidation, lookup, ...writes }
   return {
-    ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance },
+    ...{ self, life, environment, emit, check, storage, ranges, membership, restart, services, maintenance },
     ...routing
   }
 }

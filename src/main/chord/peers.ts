@@ -144,7 +144,12 @@ export class Peers {
 
   /** Whether an earlier call showed the peer to be a foreign node, which has no views (proto/own-node.proto). */
   isForeign(id: Id): boolean {
-    return this.#transport.isForeign?.(this.ref(id)) ?? false
+    return this.isForeignAt(this.ref(id))
+  }
+
+  /** The same, for a node whose address the address book may lack. */
+  isForeignAt(ref: NodeRef): boolean {
+    return this.#transport.isForeign?.(ref) ?? false
   }
 
   /** Clears a timeout verdict, because the peer has sent a message to this node or another. */

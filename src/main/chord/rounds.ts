@@ -88,10 +88,11 @@ export class Rounds {
 
   /** Updates the pointers, then the views, then probes lost peers. True if the list changed and its head is up. */
   async #stabilize(calm: boolean, activity: Activity | null): Promise<boolean> {
-    const { membership, tracing, ranges, peers, ring } = this.#parts
+    const { membership, tracing, ranges, peers, ring, restart } = this.#parts
     let changed = await membership.stabilize()
     if (!membership.takesPart) return changed
     tracing.within(activity, () => ranges.check(calm))
+    restart?.check()
     if (calm && !changed) changed = await tracing.within(activity, () => membership.visitLost())
     return changed && !peers.isDown(ring.head)
   }

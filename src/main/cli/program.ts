@@ -48,6 +48,10 @@ export const COMMANDS: Commands = {
     description: "list the ring's nodes; exit code 1 if the ring is unhealthy",
     load: async () => (await import('./commands/ring')).statusCommand
   },
+  gone: {
+    description: 'give up a lost data folder, so that a ring of processes restarts without it',
+    load: async () => (await import('./commands/gone')).goneCommand
+  },
   watch: {
     description: "print the ring's events until stopped",
     load: async () => (await import('./commands/ring')).watchCommand

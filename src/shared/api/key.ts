@@ -77,7 +77,8 @@ export const keyResponses = {
   'key.delete': lookupView,
   'key.lookup': lookupView,
   'key.follow': z.strictObject({ followed: followedKeys }),
-  'key.list': z.strictObject({ total: count, rows: z.array(keyRow) }),
+  /** `incomplete`: the ring is restarting, and has yet to get the records of some data folders. */
+  'key.list': z.strictObject({ total: count, rows: z.array(keyRow), incomplete: z.literal(true).optional() }),
   'key.history': keyHistoryView,
   'key.generate': z.strictObject({ task: taskView }),
   /** `notes`: what the import skipped or assumed. */

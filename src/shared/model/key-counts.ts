@@ -1,11 +1,13 @@
-/** Words for key counts, which omit the keys of nodes that the lab sees only from outside. Pure. */
+/** Words for key counts, which omit the keys of nodes that the lab sees only from outside, or has yet to see. Pure. */
 import { plural } from '../util/words'
+import { awaitsFolders } from './restarting'
 import { LIVE_STATES, type NodeView } from './types'
 
-type Counted = Pick<NodeView, 'state' | 'outside'>
+type Counted = Pick<NodeView, 'state' | 'outside' | 'reason'>
 
-/** Whether any of the nodes is up, but reports neither its keys nor its calls. */
+/** Whether keys may be missing from a count: the ring is restarting, or a node is up but reports none of its own. */
 export const hasUnknownCounts = (nodes: readonly Counted[]): boolean =>
+  awaitsFolders(nodes) ||
   nodes.some(({ state, outside }) => outside === true && (state === 'hung' || LIVE_STATES.includes(state)))
 
 /** `60 keys`. For a partial count, `at least 60 keys`, or `unknown` if no key was counted. */

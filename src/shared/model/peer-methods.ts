@@ -1,4 +1,4 @@
-/** The methods that nodes call on each other, most familiar first. Clients' methods, such as `put`, are not among them. */
+/** The methods that a lab's nodes call on each other, most familiar first. Clients' methods are not among them. */
 export const PEER_METHODS = [
   ...['notify', 'neighbours', 'changed', 'nudge', 'ping', 'route', 'resolve', 'fingers', 'leaving'],
   ...['read', 'write', 'replicate', 'confirm', 'push', 'fetch', 'bringHome', 'branches', 'replacedWrites'],

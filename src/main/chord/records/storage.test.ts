@@ -185,6 +185,23 @@ describe('expiry', () => {
   })
 })
 
+test('the only copy of a key is not read before the disk has its newest write', async () => {
+  const one = fixture()
+  await one.write('60', 'earlier')
+  const { promise: flushed, resolve: flush } = deferred()
+  one.store.flushed = () => flushed
+  void one.write('50', 'a')
+  const answered: string[] = []
+  const reads = ['50', '60'].map(async (id) => {
+    await one.storage.readFlushed(id, `key ${id}`)
+    answered.push(id)
+  })
+  await one.clock.run(1000)
+  expect(answered).toEqual(['60'])
+  flush()
+  await Promise.all(reads)
+})
+
 test('a retry is not acknowledged before the disk has the first attempt', async () => {
   const one = fixture()
   const { promise: flushed, resolve: flush } = deferred()

@@ -223,9 +223,7 @@ export class AntiEntropy {
     const { storage, incarnation } = this.#deps
     const tombstones: StoredRecord[] = []
     // For a record that exists here, the peer gets the newest version anyway.
-    const unknown = ids.filter(
-      (id) => id.length <= SMALL_ID_DIGITS || recordsAt(storage.store, id).next().done === true
-    )
+    const unknown = ids.filter((id) => this.#mayLack(id))
     for await (const records of this.#fetch(peer, unknown))
       for (const record of records) {
         if (!this.knowsDeleted({ ...view, end: record.keyId })) continue
@@ -234,6 +232,22 @@ export class AntiEntropy {
           tombstones.push(tombstoneFor(record, incarnation.id))
       }
     return tombstones
+  }
+
+  /** Stores a tombstone for each of the peer's records that this node's saved horizons show to be deleted. */
+  async restoreTombstones(peer: Id): Promise<void> {
+    const { storage } = this.#deps
+    for (const arc of storage.store.forgotten) {
+      const ids = (await this.differing(peer, arc)).filter((id) => this.#mayLack(id))
+      for await (const records of this.#fetch(peer, ids))
+        for (const record of records) if (storage.isLongDeleted(record)) storage.storeReplica(record)
+    }
+    await storage.store.flushed()
+  }
+
+  /** Whether a key with this id may be missing here. */
+  #mayLack(id: Id): boolean {
+    return id.length <= SMALL_ID_DIGITS || recordsAt(this.#deps.storage.store, id).next().done === true
   }
 
   async #sendAll(peer: Id, arc: Arc, records: StoredRecord[], onMoved: (count: number) => void): Promise<void> {

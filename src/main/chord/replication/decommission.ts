@@ -9,6 +9,7 @@ import type { Storage } from '../records/storage'
 import { isVisible } from '../records/records'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
+import type { RestartGate } from '../restart/ports'
 import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
 import type { Takeover } from './takeover'
@@ -62,6 +63,7 @@ export interface DecommissionDeps {
   readonly router: RequestRouter
   readonly clock: Clock
   wake(): void
+  restart(): RestartGate | undefined
 }
 
 export class Decommission {
@@ -119,7 +121,10 @@ export class Decommission {
     }
     // The farewell takes a while, and any write accepted meanwhile would be lost with this node.
     router.close()
+    // The last node stays in the roster, so that one node has the right to start the ring again.
+    const restart = this.#deps.ring.isAlone ? undefined : this.#deps.restart()
     await membership.farewell()
+    if (restart !== undefined) await membership.unlessStopped(restart.withdraw())
     const outcome = { complete: keysAtRisk === 0, handedOver, keysAtRisk, stays: false }
     return reason === null || keysAtRisk === 0 ? outcome : { ...outcome, reason }
   }

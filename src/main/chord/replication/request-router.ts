@@ -14,6 +14,7 @@ import type { DataReply, RequestOf, ResponseOf, StoredRecord, WriteRequest } fro
 import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
+import type { RestartGate } from '../restart/ports'
 import type { Membership } from '../ring/membership'
 import type { Ring } from '../ring/ring'
 import { withTimeout } from '../timers'
@@ -33,6 +34,7 @@ export interface RequestRouterDeps {
   readonly storage: Storage
   readonly membership: Membership
   readonly clock: Clock
+  restart(): RestartGate | undefined
   /** This node's coordinator for the view; undefined if another node coordinates it. */
   localCoordinatorFor(view: View): Coordinator | undefined
 }
@@ -63,7 +65,8 @@ export class RequestRouter {
 
   read(request: RequestOf<'read'>, timeoutMs: number): DataReply | Promise<DataReply> {
     const { keyId, consistency } = request
-    if (this.coordinatorAt(keyId)?.isAlone === true) return this.#deps.storage.read(keyId, request.key)
+    if (this.#deps.restart()?.isClosed === true) return this.#refuse(keyId)
+    if (this.coordinatorAt(keyId)?.isAlone === true) return this.#deps.storage.readFlushed(keyId, request.key)
     const count = countOf(consistency)
     if (count !== null) {
       return this.#serveAsMember(keyId, (view) => this.#tunable.read(view, request, count, timeoutMs))
@@ -75,6 +78,7 @@ export class RequestRouter {
 
   write(request: WriteRequest, timeoutMs: number): DataReply | Promise<DataReply> {
     const { keyId, consistency } = request
+    if (this.#deps.restart()?.isClosed === true) return this.#refuse(keyId)
     const coordinator = this.coordinatorAt(keyId)
     if (coordinator?.isAlone === true) return coordinator.writeAlone(request)
     const count = countOf(consistency)
@@ -85,6 +89,12 @@ export class RequestRouter {
     return this.#serveAsCoordinator(keyId, timeoutMs, (one, leftMs, wasStored) =>
       one.write(wasStored ? asRetry(request, this.#deps.clock.now() - arrivedMs) : request, leftMs)
     )
+  }
+
+  /** The reply of a ring that still awaits records from its data folders. The origin retries until its deadline. */
+  #refuse(keyId: Id): DataReply {
+    const reason = this.#deps.restart()?.problem
+    return { kind: 'unreachable', start: keyId, end: keyId, reached: 0, copies: 0, reason }
   }
 
   /**

@@ -18,7 +18,7 @@ import { RingMerge } from './ring-merge'
 import type { Ring } from './ring'
 
 /** Deadline of a join. */
-const JOIN_TIMEOUT_MS = 20_000
+export const JOIN_TIMEOUT_MS = 20_000
 /** Backoff between join attempts; it doubles from the first value to the last. */
 const FIRST_RETRY_MS = 1
 const LAST_RETRY_MS = 100
@@ -76,11 +76,15 @@ export class Membership {
     this.enter('placed')
   }
 
-  async join(contacts: readonly NodeRef[], laterContacts?: () => readonly NodeRef[]): Promise<void> {
+  async join(
+    contacts: readonly NodeRef[],
+    laterContacts?: () => readonly NodeRef[],
+    timeoutMs = JOIN_TIMEOUT_MS
+  ): Promise<void> {
     const { clock } = this.#deps
     this.#laterContacts = laterContacts
     this.#begin()
-    const deadlineMs = clock.now() + JOIN_TIMEOUT_MS
+    const deadlineMs = clock.now() + timeoutMs
     const others = contacts.filter((ref) => ref.id !== this.#deps.self.id)
     let last = new ChordError('unavailable', others.length === 0 ? 'no contact given' : 'no position found on the ring')
     if (others.length === 0) for (const contact of contacts) await this.#rejectDuplicate(contact)
@@ -97,7 +101,7 @@ export class Membership {
       }
       await this.pause(retryMs)
     }
-    throw new ChordError('timeout', `join unfinished after ${JOIN_TIMEOUT_MS} ms: ${last.message}`)
+    throw new ChordError('timeout', `join unfinished: ${last.message}`)
   }
 
   /** Finds this node's predecessor and joins after it. False if the ring changed in the meantime. */

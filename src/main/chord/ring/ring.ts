@@ -76,6 +76,11 @@ export class Ring {
     return this.#state.succ[0] ?? this.#options.self.id
   }
 
+  /** r, the length of a full successor list. */
+  get successors(): number {
+    return this.#options.successors
+  }
+
   /** n, the replication factor. */
   get replicas(): number {
     return this.#replicas.count

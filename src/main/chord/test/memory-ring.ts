@@ -6,6 +6,7 @@ import { foldFingers, sameFingers } from '../routing/fingers'
 import type { LeaveOutcome } from '../replication/decommission'
 import { ChordNode } from '../node'
 import type { Store } from '../ports'
+import type { RestartOptions } from '../restart/ports'
 import { sameList } from '../ring/steps'
 import { MemoryStore } from '../../store/memory-store'
 import type { DurableState } from '../ports'
@@ -67,7 +68,12 @@ export class MemoryRing {
   }
 
   /** Creates an idle node at `address`, with its hash or a chosen id, and with the contents of its disk. */
-  make(address: string, id: Id = this.hash(address), store: Store = new MemoryStore()): ChordNode {
+  make(
+    address: string,
+    id: Id = this.hash(address),
+    store: Store = new MemoryStore(),
+    restart?: RestartOptions
+  ): ChordNode {
     const self: NodeRef = { id, address }
     // A restarted node is a new incarnation.
     const restarts = this.#starts.get(id) ?? 0
@@ -79,6 +85,7 @@ export class MemoryRing {
         successors: this.successors,
         replicas: this.replicas,
         ...(this.#tombstoneMs === undefined ? {} : { tombstoneMs: this.#tombstoneMs }),
+        restart,
         stabilizeIntervalMs: 2000,
         rpcTimeoutMs: 500
       },

@@ -40,14 +40,13 @@ async function importKeys(flags: TargetFlags & { yes?: boolean }, file: string):
       text,
       stop: stop.signal,
       onProgress: ({ title, done, total }) => progress.show(`${title}: ${done} of ${total}`),
-      agree(counts, unknown = 0) {
+      agree(counts) {
         preview = counts
         hasPreview = true
         for (const note of counts.notes) remark(`${name}: ${oneLine(note)}`)
-        const atRisk = counts.replaced + unknown
-        if (atRisk === 0) return
-        const verb = unknown > 0 ? 'may already exist' : atRisk === 1 ? 'already exists' : 'already exist'
-        const summary = `${atRisk} of ${plural(counts.keys, 'key')} ${verb}`
+        if (counts.replaced === 0) return
+        const verb = counts.replaced === 1 ? 'already exists' : 'already exist'
+        const summary = `${counts.replaced} of ${plural(counts.keys, 'key')} ${verb}`
         if (flags.yes !== true)
           throw new OptionError(`${summary}: nothing is stored without --yes, which replaces them`)
         remark(`${summary} and will be overwritten`)

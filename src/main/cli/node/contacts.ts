@@ -107,7 +107,8 @@ const startingAt = (address: string): Contact => ({
   isStarting: true
 })
 
-function mayDial(address: string): boolean {
+/** Whether the address is in the networks of this node's ring. */
+export function mayDial(address: string): boolean {
   try {
     return checkAddress(address) !== ''
   } catch {
@@ -116,24 +117,28 @@ function mayDial(address: string): boolean {
 }
 
 /**
- * Whether `peer` is on the ring with the identity `ringId`, or has another identity. `none` if it does not answer, or is
- * starting or leaving. With `seeks`, the peer learns that it is missing from the caller's ring.
+ * Whether `peer` is on the ring with the identity `ringId`, or has another identity. `waiting` if it has that identity, but
+ * is starting or leaving, and `none` if it does not answer. With `seeks`, the peer learns that it is missing from the caller's ring.
  */
 export async function membershipOf(
   caller: Caller,
   ringId: string,
   peer: NodeRef,
   seeks = false
-): Promise<'member' | 'other-ring' | 'none'> {
+): Promise<'member' | 'waiting' | 'other-ring' | 'none'> {
   const greeting = await greetingOf(caller, peer, REAL_TIME, seeks)
   if (greeting === null || 'objection' in greeting) return 'none'
   // Stricter than a link, which accepts any peer if either end has no identity.
   if (greeting.ring !== ringId) return 'other-ring'
   const { space, credentials } = caller
   const client = new RingClient(peer.address, { space, timeoutMs: ANSWER_MS, credentials })
-  const neighbours = await client.neighbours().catch(() => null)
-  client.close()
-  return neighbours === null ? 'none' : 'member'
+  return client
+    .neighbours()
+    .then(
+      () => 'member' as const,
+      (cause: unknown) => (ChordError.from(cause).code === 'off-ring' ? 'waiting' : 'none')
+    )
+    .finally(() => client.close())
 }
 
 /**

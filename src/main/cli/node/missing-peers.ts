@@ -37,8 +37,6 @@ export interface MissingPeersDeps {
   isMissing(peer: NodeRef): boolean
   /** Called while the peer's address accepts connections. */
   visit(peer: NodeRef): Promise<void>
-  /** Called while nothing listens at the peer's address, or its name does not resolve. */
-  onDown(peer: NodeRef): void
 }
 
 export class MissingPeers {
@@ -63,7 +61,6 @@ export class MissingPeers {
       const found = isKnown ? await probeAddress(peer.address, PROBE_TIMEOUT_MS, REAL_TIME) : 'refused'
       visits = found === 'alive' ? visits + 1 : 0
       if (found === 'alive' && deps.isMissing(peer)) await deps.visit(peer)
-      else if (found === 'refused') deps.onDown(peer)
       await pause(isKnown && visits < FAST_VISITS ? PROBE_EVERY_MS : SLOW_EVERY_MS, null, { ref: false })
     }
     this.#polled.delete(peer.address)

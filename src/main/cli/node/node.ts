@@ -46,7 +46,7 @@ const OPTIONS = {
   'hashed-ids': flag('accept only peers whose id is the hash of their address'),
   bits: valued('N', 'width of ids, the same for all nodes of a ring', { default: '160' }),
   successors: valued('N', 'length of the successor list', { default: '8' }),
-  replicas: valued('N', `copies of each record (default: as in the ring it joins; ${DEFAULT_REPLICAS} in a new ring)`),
+  replicas: valued('N', `copies of each record (default: as in its ring; ${DEFAULT_REPLICAS} in a new ring)`),
   stabilize: valued('TIME', 'interval between stabilization rounds in a quiet ring', { default: '2s' }),
   'leave-within': valued('TIME', 'time limit for handing over the keys when the node stops', { default: '10s' }),
   data: valued('DIR', "save the node's keys and id in DIR (default: in memory only)"),
@@ -262,6 +262,8 @@ function printNotice(notice: NodeNotice): void {
   if (notice.event === 'running') {
     printLine(`Node ${notice.id} ${notice.joined ? 'has joined the ring' : 'begins a ring'}: ${notice.address}`)
     printLine('Press Ctrl+C to hand over its keys and stop.')
+  } else if (notice.event === 'waiting') {
+    printLine(`The ${oneLine(notice.reason)}.`)
   } else if (notice.event === 'listening') {
     printLine(`Observers find node ${notice.id} at ${notice.address}`)
   } else if (notice.event === 'stopped') {

@@ -1,6 +1,7 @@
 /** Decides, before a node starts, which ring it enters and through which nodes. */
 import type { NodeRef } from '../../../shared/model/types'
 import { isVisible } from '../../chord/records/records'
+import { savedRoster } from '../../chord/restart/saved-roster'
 import type { Caller } from '../../rpc/link/link-proof'
 import type { RingIdentity } from '../../rpc/link/ring-identity'
 import { allowNetworkOf, parseAddress } from '../../rpc/security/address'
@@ -26,7 +27,7 @@ export interface Placement {
   readonly ring: RingIdentity
   /** The nodes to join through. */
   readonly contacts: NodeRef[]
-  /** The replication factor of their ring, if known. */
+  /** The replication factor of their ring, or else the one that the folder has saved, if any. */
   readonly replicas: number | null
   /** Absent if the node has a parent. */
   readonly rejoin?: Rejoin
@@ -64,14 +65,16 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   ring.seed = named?.seed ?? null
   const seeds = named?.seed == null ? [] : [named.seed, ...named.refs]
   const mayBeFirst = join.length === 0 && options.fixedAddress !== undefined
-  const rejoin = new Rejoin({ caller, ring, store, formerPeers, seeds, mayBeFirst, messages, log })
-  return { ring, contacts, replicas: named?.replicas ?? null, rejoin }
+  const isFirst = join.length === 0
+  const rejoin = new Rejoin({ caller, ring, store, formerPeers, seeds, isFirst, mayBeFirst, messages, log })
+  const replicas = named?.replicas ?? (store && savedRoster(store.durableState, ring.id))?.replicas ?? null
+  return { ring, contacts, replicas, rejoin }
 }
 
-/** The peers that are on the ring with the identity `ringId`. */
+/** The peers that are on the ring with the identity `ringId`, or wait for it to start. */
 async function membersAmong(peers: readonly NodeRef[], caller: Caller, ringId: string): Promise<NodeRef[]> {
   const found = await Promise.all(peers.map((peer) => membershipOf(caller, ringId, peer)))
-  return peers.filter((_, i) => found[i] === 'member')
+  return peers.filter((_, i) => found[i] === 'member' || found[i] === 'waiting')
 }
 
 function liveKeysIn(store: DiskStore): number {

@@ -5,13 +5,13 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { NodeEvent } from '../../../shared/model/events'
 import type { NodeRef } from '../../../shared/model/types'
-import type { OperatorReport } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
+import type { RestartOptions } from '../../chord/restart/ports'
+import { deferred } from '../../chord/timers'
 import type { Caller } from '../../rpc/link/link-proof'
 import type { RingIdentity } from '../../rpc/link/ring-identity'
 import type { DiskStore } from '../../store/disk-store'
-import { AwaitedPeers, GONE_AFTER_MS } from './awaited-peers'
-import { membershipOf } from './contacts'
+import { mayDial, membershipOf } from './contacts'
 import { isSkipped, MissingPeers, neighboursOf } from './missing-peers'
 import type { RestartMessages } from './restart-messages'
 
@@ -30,6 +30,8 @@ export interface RejoinOptions {
   readonly formerPeers: readonly NodeRef[]
   /** The ring's seed and the nodes that `--join` named. */
   readonly seeds: readonly NodeRef[]
+  /** Whether the node has no `--join`. */
+  readonly isFirst: boolean
   /** Whether the node has a fixed address and no `--join`, like the first node of a ring. */
   readonly mayBeFirst: boolean
   readonly messages: RestartMessages
@@ -41,86 +43,70 @@ export class Rejoin {
   readonly #missing: MissingPeers
   /** Null until the node serves. */
   #node: ChordNode | null = null
-  /** Null until the node enters a ring. */
-  #awaited: AwaitedPeers | null = null
   /** The former peers that have not been seen since the start. */
   #former: readonly NodeRef[]
-  /** Whether the node started a ring of one, instead of joining. */
-  #startedAlone = false
-  #hasHadNeighbours = false
   /** Whether the folder names no peers, and its node seems to have left a ring. */
   #hasLeftUnknownRing = false
   /** A node of another ring that expects one of its own at this node's address. */
   #otherRing: NodeRef | null = null
   readonly #checks = new Map<string, Promise<void>>()
-  /** Resolves to the first node of this ring that calls. */
-  readonly #called: Promise<NodeRef>
-  #onCalled: (peer: NodeRef) => void = () => undefined
+  /** The last node of this ring that has called. */
+  #caller: NodeRef | null = null
+  readonly #called = deferred()
 
   constructor(options: RejoinOptions) {
     this.#options = options
     this.#former = options.formerPeers
-    this.#called = new Promise((resolve) => (this.#onCalled = resolve))
     options.ring.onSought = (peer) => this.#onCaller(peer)
-    const goneAtMs = performance.now() + GONE_AFTER_MS
-    this.#missing = new MissingPeers({
-      isMissing: (peer) => this.#isMissing(peer),
-      visit: (peer) => this.#visit(peer),
-      onDown: (peer) => {
-        if (performance.now() < goneAtMs) return
-        this.#former = this.#former.filter(({ id }) => id !== peer.id)
-        this.#update()
-      }
-    })
+    this.#missing = new MissingPeers({ isMissing: (peer) => this.#isMissing(peer), visit: (peer) => this.#visit(peer) })
   }
 
   /** Why the node may be apart from its ring, and what to do about it. */
   get warning(): string | undefined {
     const { messages } = this.#options
     if (this.#otherRing !== null) return messages.otherRing(this.#otherRing)
-    if (!this.#startedAlone) return undefined
-    const awaited = this.#awaited?.peers ?? []
-    if (awaited.length > 0) return messages.withoutPeers(awaited)
     return this.#hasLeftUnknownRing ? messages.noSavedPeers() : undefined
   }
 
-  /** What the node adds to the reply to a ping. */
-  get report(): OperatorReport {
-    const { warning } = this
-    return { ...(warning !== undefined && { warning }), recovery: this.#awaited?.report }
+  /** What the protocol core needs to keep the roster of data folders. */
+  restartOptions(onWait: () => void): RestartOptions {
+    const { caller, ring, store, formerPeers, isFirst, messages, log } = this.#options
+    return {
+      hasFolder: store !== undefined,
+      isFirst,
+      formerPeers,
+      bits: caller.space.bits,
+      hasToken: Boolean(caller.credentials?.token),
+      hasTls: Boolean(caller.credentials?.tls),
+      ringId: () => ring.id,
+      mayDial,
+      onGone: (node) => log(messages.gone(node)),
+      onWait
+    }
   }
 
-  /** Why a key that the ring does not find may still exist. */
-  get whyIncomplete(): string | undefined {
-    const awaited = this.#awaited?.peers ?? []
-    return awaited.length === 0 ? undefined : this.#options.messages.mayLackKeys(awaited)
+  /** The node of this ring that has called, if one has. */
+  get callers(): NodeRef[] {
+    return this.#caller === null ? [] : [this.#caller]
   }
 
-  /** Waits briefly for a call from the node's ring. Resolves to the contacts to join through, if any. */
-  async awaitRing(): Promise<NodeRef[]> {
-    if (!this.#options.mayBeFirst) return []
+  /** Waits briefly for a call from the node's ring. */
+  async awaitRing(): Promise<void> {
+    if (!this.#options.mayBeFirst) return
     const waited = pause(WAIT_MS, null, { ref: false }).then(() => Promise.all(this.#checks.values()))
-    return Promise.race([this.#called.then((peer) => [peer]), waited.then(() => [])])
-  }
-
-  /** Call this before the node joins through `contacts`, or starts a ring if there are none. */
-  enter(node: ChordNode, contacts: readonly NodeRef[]): Promise<void> {
-    this.#awaited = new AwaitedPeers(node, (this.#options.store?.size ?? 0) > 0)
-    return this.#awaited.begin(contacts, this.#options.formerPeers)
+    await Promise.race([this.#called.promise, waited])
   }
 
   /** Call this once the node serves. `keys` is the number of keys in its folder. */
   start(node: ChordNode, hasJoined: boolean, keys: number): void {
     const { store, messages, log } = this.#options
     this.#node = node
-    this.#startedAlone = !hasJoined
     if (!hasJoined && store?.peers === null) {
       // A node that left has handed over its keys. One that still has keys was alone, or crashed and will be probed.
       this.#hasLeftUnknownRing = keys === 0
       log(messages.noSavedPeers())
     }
     this.#update()
-    if (!hasJoined && this.#former.length > 0) log(messages.withoutPeers(this.#former))
   }
 
   onEvent(event: NodeEvent): void {
@@ -135,10 +121,7 @@ export class Rejoin {
     if (node === null) return
     const neighbours = neighboursOf(node)
     this.#former = this.#former.filter(({ id }) => isSkipped(node, id))
-    if (neighbours.length > 0) {
-      this.#hasHadNeighbours = true
-      this.#hasLeftUnknownRing = false
-    }
+    if (neighbours.length > 0) this.#hasLeftUnknownRing = false
     if (!this.#hasLeftUnknownRing) this.#options.store?.savePeers(neighbours.length > 0 ? neighbours : this.#former)
     this.#missing.seek(this.#sought)
   }
@@ -174,12 +157,10 @@ export class Rejoin {
   /** A hello can claim any address, so this asks the node at that address which ring it is on. */
   async #check(peer: NodeRef): Promise<void> {
     const { caller, ring, messages, log } = this.#options
-    // Peers also call a node that was only paused or cut off, and whose ring has had its records since the restart.
-    const isRestarting = !this.#hasHadNeighbours || this.whyIncomplete !== undefined
     const membership = await membershipOf(caller, ring.id, peer)
     if (membership === 'member') {
-      this.#onCalled(peer)
-      if (this.#startedAlone && isRestarting) this.#awaited?.awaitMergeWith(peer)
+      this.#caller = peer
+      this.#called.resolve()
       this.#node?.mergeWith(peer)
     } else if (membership === 'other-ring' && this.#otherRing === null) {
       this.#otherRing = peer

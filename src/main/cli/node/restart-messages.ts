@@ -4,8 +4,6 @@ import { plural } from '../../../shared/util/words'
 import { MAX_TEXT_BYTES } from '../../rpc/wire/protobuf'
 import type { Options } from '../../startup/options'
 
-/** How many addresses a message lists. */
-const LISTED = 2
 /** Stands for the address of any running node of the ring. */
 const ANY_NODE = 'HOST:PORT'
 
@@ -13,11 +11,6 @@ const ANY_NODE = 'HOST:PORT'
 function shellWord(word: string): string {
   if (/^[\w@+=:./-]+$/.test(word)) return word
   return process.platform === 'win32' ? `"${word}"` : `'${word.replaceAll("'", String.raw`'\''`)}'`
-}
-
-function listOf(peers: readonly NodeRef[]): string {
-  const listed = peers.slice(0, LISTED).map(({ address }) => address)
-  return listed.join(', ') + (peers.length > LISTED ? ` and ${peers.length - LISTED} more` : '')
 }
 
 export class RestartMessages {
@@ -42,17 +35,6 @@ export class RestartMessages {
     return this.#withJoin(`${problem}. ${fix}`, address)
   }
 
-  /** The node started a ring of one, although its folder names peers. */
-  withoutPeers(peers: readonly NodeRef[]): string {
-    const problem = `this node started without its former peers (${listOf(peers)}), so their keys are unavailable`
-    return this.#withJoin(`${problem}. Start them. If the ring runs elsewhere, stop this node and run`, ANY_NODE)
-  }
-
-  /** Why a get that finds nothing fails. */
-  mayLackKeys(peers: readonly NodeRef[]): string {
-    return `the ring restarted without its former peers (${listOf(peers)}). Start them. They count as gone ten minutes after the restart`
-  }
-
   /** The node started a ring of one from a folder that cannot tell whether it had peers. */
   noSavedPeers(): string {
     const problem = 'this node started alone, because folders of 0.4.0 and earlier name no peers'
@@ -67,6 +49,11 @@ export class RestartMessages {
     const back =
       'Stopping it hands its keys to that ring, where they stay. To move back without them, stop this node and run'
     return this.#withJoin(`${problem}: ${effect}. ${back}`, former?.address ?? ANY_NODE)
+  }
+
+  /** An operator has given up a folder. */
+  gone({ address }: NodeRef): string {
+    return `the data folder of ${address} was declared gone: writes that only it held are lost`
   }
 
   /** Neither a `--join` address nor a former peer answers. */

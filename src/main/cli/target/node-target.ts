@@ -6,8 +6,9 @@ import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
 import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { headlineOf, reportedProblem } from '../../../shared/wording/node-problems'
+import { isRestarting, RING_RESTARTING } from '../../../shared/model/restarting'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
-import { EXISTENCE_UNKNOWN, ChordError } from '../../chord/errors'
+import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import { inlineReader } from '../../lab/import/reader'
 import { type BulkDeps, BulkTasks } from '../../host/load/bulk'
@@ -36,6 +37,8 @@ import type {
 /** Nodes queried in parallel while walking the ring. */
 const AT_ONCE = 16
 const WATCH_MS = 1000
+/** The node first waits for an answer from the node that is said to be gone. */
+const GONE_MS = 15_000
 const FOREIGN_NODE_MS = 2000
 const CONNECTION_BROKE = /^node unreachable: \S+: (?!no connection)/
 /** The fields of a node that did not report them. */
@@ -136,23 +139,22 @@ export class NodeTarget implements Target {
         .finally(() => stop.removeEventListener('abort', cancel))
     }
     let replaced = 0
-    let unknown = 0
     const checked = await each('Checking the keys', async (_, key) => {
-      try {
-        if ((await this.#client.get(key)).found) replaced++
-      } catch (cause) {
-        // Such a ring still takes writes.
-        if (!ChordError.from(cause).message.includes(EXISTENCE_UNKNOWN)) throw cause
-        unknown++
-      }
+      if ((await this.#client.get(key)).found) replaced++
     })
     if (checked.state !== 'done') return { ...checked, done: 0 }
-    agree({ keys: entries.length, replaced, notes }, unknown)
+    agree({ keys: entries.length, replaced, notes })
     return each('Import', (_, key, value, ttlMs) => this.#client.put(key, value, ttlMs))
   }
 
   async status(): Promise<RingStatus> {
-    const { seen, reported } = await this.#walk()
+    const pong = await this.#client.ping()
+    const first = await this.#client.neighbours().catch((cause: unknown) => {
+      if (isRestarting(ChordError.from(cause).message)) return ChordError.from(cause).message
+      throw cause
+    })
+    if (typeof first === 'string') return waitingStatus({ ...pong.node, address: this.#client.address }, first)
+    const { seen, reported, absent } = await this.#walk(first, pong)
     const nodes = [...seen.values()].sort((a, b) => (a.id < b.id ? -1 : 1))
     const live = nodes.filter((node) => node.state !== 'silent')
     const closed = live.filter((node) => node.state === 'refuses').length
@@ -174,6 +176,7 @@ export class NodeTarget implements Target {
       wrong.length === 0 ? 'each names the next as its successor' : `${wrong.length} with a wrong successor`,
       ...(unanswered > 0 ? [`${unanswered} named by others ${unanswered === 1 ? 'does' : 'do'} not answer`] : []),
       ...(unlisted > 0 ? [`${unlisted} still silent`] : []),
+      ...(absent.length > 0 ? [`${plural(absent.length, 'data folder')} absent`] : []),
       ...(warned > 0 ? [`${warned} may be apart from ${warned === 1 ? 'its' : 'their'} ring`] : []),
       ...(closed > 0 ? [`${closed} of them ${closed === 1 ? 'refuses' : 'refuse'} to answer`] : []),
       ...(torusNodes > 0
@@ -181,7 +184,7 @@ export class NodeTarget implements Target {
         : [])
     ]
     const ok = wrong.length === 0 && unanswered === 0 && warned === 0 && problems.size === 0
-    return { summary: parts.join(' · '), ok, silent, nodes }
+    return { summary: parts.join(' · '), ok, silent, absent, nodes }
   }
 
   async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
@@ -194,6 +197,11 @@ export class NodeTarget implements Target {
     }
   }
 
+  /** Gives up the missing data folder of the node at `address`. Without `confirm`, only checks that it is missing. */
+  declareGone(address: string, confirm: boolean): Promise<ResponseOf<'declareGone'>> {
+    return this.#client.call('declareGone', { address, confirm }, GONE_MS)
+  }
+
   snapshot(): Promise<never> {
     return Promise.reject(new OptionError('snapshot needs a lab (--at http://host:port): a node sees only itself'))
   }
@@ -202,13 +210,11 @@ export class NodeTarget implements Target {
     this.#client.close()
   }
 
-  /** Finds every node that is reachable through neighbour pointers from this one, and their silent peers. */
-  async #walk(): Promise<{ seen: Map<Id, NodeStatusRow>; reported: SilentNode[] }> {
+  /** Finds every node that is reachable through neighbour pointers from this one, and the peers that they miss. */
+  async #walk(first: Neighbours, pong: ResponseOf<'ping'>): Promise<Walked> {
     const seen = new Map<Id, NodeStatusRow>()
-    const first = await this.#client.neighbours()
-    const pong = await this.#client.ping()
     seen.set(first.node.id, statusOf({ ...first, node: { ...first.node, address: this.#client.address } }, pong))
-    const reported = [...(pong.silent ?? [])]
+    const pongs = [pong]
     let named = refsIn(first)
     while (named.length > 0 && seen.size < MAX_NODES) {
       const fresh = new Map(named.filter((ref) => !seen.has(ref.id)).map((ref) => [ref.id, ref]))
@@ -216,15 +222,15 @@ export class NodeTarget implements Target {
       const refs = [...fresh.values()]
       for (let at = 0; at < refs.length; at += AT_ONCE) {
         const answers = await Promise.all(refs.slice(at, at + AT_ONCE).map((ref) => this.#queryNode(ref)))
-        for (const { status, refs: more, silent = [] } of answers) {
+        for (const { status, refs: more, pong: reply } of answers) {
           seen.set(status.id, status)
           named.push(...more)
-          reported.push(...silent)
+          if (reply !== undefined) pongs.push(reply)
         }
       }
     }
-    const distinct = new Map(reported.map(({ node, notice }) => [node.id, { ...node, notice }]))
-    return { seen, reported: [...distinct.values()] }
+    const reported = distinct(pongs.flatMap(({ silent = [] }) => silent))
+    return { seen, reported, absent: distinct(pongs.flatMap(({ absent = [] }) => absent)) }
   }
 
   async #queryNode(ref: NodeRef): Promise<Queried> {
@@ -237,7 +243,7 @@ export class NodeTarget implements Target {
       const answer = await client.neighbours()
       if (answer.node.id !== ref.id) throw new ChordError('unavailable', `another node answers at ${ref.address}`)
       const pong = await client.ping()
-      return { status: statusOf(answer, pong), refs: refsIn(answer), silent: pong.silent }
+      return { status: statusOf(answer, pong), refs: refsIn(answer), pong }
     } catch (cause) {
       if (noNode(ChordError.from(cause)).kind !== 'refuses') return this.#queryTorusNode(ref)
       return { status: { ...ref, state: 'refuses', ...UNKNOWN }, refs: [] }
@@ -264,11 +270,27 @@ export class NodeTarget implements Target {
   }
 }
 
-/** One node's row, its neighbours and its silent peers. */
+interface Walked {
+  readonly seen: Map<Id, NodeStatusRow>
+  readonly reported: SilentNode[]
+  readonly absent: SilentNode[]
+}
+
+function distinct(peers: readonly SilentPeer[]): SilentNode[] {
+  return [...new Map(peers.map(({ node, notice }) => [node.id, { ...node, notice }])).values()]
+}
+
+/** A node that waits for its ring to start has no neighbours yet. */
+function waitingStatus(node: NodeRef, unserved: string): RingStatus {
+  const nodes = [{ ...node, state: 'waiting', ...UNKNOWN, unserved }]
+  return { summary: `${RING_RESTARTING} · this node waits for others`, ok: false, silent: [], absent: [], nodes }
+}
+
+/** One node's row, its neighbours and its reply to a ping. */
 interface Queried {
   readonly status: NodeStatusRow
   readonly refs: NodeRef[]
-  readonly silent?: SilentPeer[] | undefined
+  readonly pong?: ResponseOf<'ping'>
 }
 
 function refsIn({ predecessor, successors }: Neighbours): NodeRef[] {

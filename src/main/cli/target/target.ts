@@ -24,7 +24,8 @@ export interface NodeStatusRow {
   readonly id: Id
   readonly address: string
   /**
-   * The state that the lab reports. If the target is a node: `running`, `torus` (a Torus node), `refuses` or `silent`.
+   * The state that the lab reports. If the target is a node: `running`, `waiting` (for its ring to restart), `torus` (a
+   * Torus node), `refuses` or `silent`.
    */
   readonly state: string
   readonly predecessor: Id | null
@@ -34,7 +35,7 @@ export interface NodeStatusRow {
   readonly keys: number | null
   /** Why the node may be apart from its ring, and what to do about it. Absent if there is no such reason. */
   readonly warning?: string
-  /** Which of the node's ranges wait for silent nodes, or why its disk refuses writes, and what to do about it. */
+  /** Why the node fails requests, and what to do about it: a restart, silent nodes or its disk. */
   readonly unserved?: string
 }
 
@@ -52,6 +53,8 @@ export interface RingStatus {
   readonly unserved?: string | undefined
   /** The nodes that are still silent. They do not affect `ok` while no range waits for them. */
   readonly silent: readonly SilentNode[]
+  /** The nodes whose data folders the next restart would wait for. They do not affect `ok`. */
+  readonly absent?: readonly SilentNode[]
   readonly nodes: readonly NodeStatusRow[]
   /** The nodes that a lab sees only from outside. Their `keys` is 0, but the real count is unknown. */
   readonly outside?: readonly Id[]
@@ -67,8 +70,8 @@ export interface Happening {
 export interface Import {
   readonly format: 'json' | 'csv'
   readonly text: string
-  /** Called with a preview before anything is stored. `unknown` keys may or may not exist. Throws to cancel the import. */
-  readonly agree: (preview: Responses['key.stake'], unknown?: number) => void
+  /** Called with a preview before anything is stored. Throws to cancel the import. */
+  readonly agree: (preview: Responses['key.stake']) => void
   readonly onProgress: (task: TaskView) => void
   /** Cancels the import. If no write has been sent yet, the import may reject with the signal's reason. */
   readonly stop: AbortSignal

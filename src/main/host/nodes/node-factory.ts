@@ -68,6 +68,7 @@ export type PerNodeDeps = Pick<
   | 'machine'
   | 'ring'
   | 'report'
+  | 'restart'
   | 'whyIncomplete'
   | 'isObservable'
   | 'onFatal'

@@ -1,4 +1,5 @@
 /** What a node tells its operator in the reply to a ping. */
+import { MAX_LISTED } from '../../../shared/ring/limits'
 import { type NodeSetup, silentText, waitsText } from '../../../shared/wording/range-waits'
 import type { OperatorReport } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
@@ -13,15 +14,19 @@ export interface OperatorReportOptions extends NodeSetup {
 
 /** Omits every part that has nothing to say. `diskRefusal` is the store's. */
 export function operatorReportOf(
-  { waits, silentPeers }: ChordNode,
+  { waits, silentPeers, restart }: ChordNode,
   diskRefusal: string | null,
   options: OperatorReportOptions
 ): OperatorReport {
   const silent = silentPeers.slice(0, MAX_SILENT).map((node) => ({ node, notice: silentText([node], options) }))
-  const unserved = waits.length > 0 ? waitsText(waits, options) : diskRefusal && clip(diskRefusal)
+  const absent = restart?.absent.slice(0, MAX_LISTED) ?? []
+  const problem = waits.length > 0 ? waitsText(waits, options) : diskRefusal && clip(diskRefusal)
+  // Either problem also keeps a node from handing in its records, so it comes before a wait for no missing node.
+  const unserved = (restart?.missing.length === 0 ? problem : null) ?? restart?.problem ?? problem
   return {
     ...options.report?.(),
     ...(unserved !== null && { unserved }),
-    ...(silent.length > 0 && { silent })
+    ...(silent.length > 0 && { silent }),
+    ...(absent.length > 0 && { absent })
   }
 }

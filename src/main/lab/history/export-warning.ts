@@ -1,4 +1,5 @@
 /** Decides the warning of every exported snapshot: what it lacks, and whether the lab can open it whole. Pure. */
+import { awaitsFolders } from '../../../shared/model/restarting'
 import { paddingAmong } from '../../../shared/model/padding'
 import { DEAD_STATES, type LabState, LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
@@ -57,6 +58,7 @@ function ringProblems(facts: ExportFacts): Problem[] {
     state.aside !== undefined && 'holds a temporary ring, not the one that is set aside',
     state.nodes.length === 0 && state.health.unserved !== undefined && 'is empty because the ring did not start',
     facts.isRefilling && 'was taken while the ring was being filled, so it may lack keys',
+    awaitsFolders(state.nodes) && 'was taken while the ring was restarting, so it may lack keys',
     keysError !== undefined && state.keys > 0 && `lacks all ${plural(state.keys, 'key')} of its moment (${keysError})`
   ]
   return [...problemsOf(texts), ...downProblems(facts), ...problemsOf(unreadableNodes(facts))]

@@ -62,13 +62,15 @@ test('each role may call only its own methods', async () => {
   const calls = {
     look: (one: RingClient) => one.ping(),
     write: (one: RingClient) => one.delete('key'),
-    belong: (one: RingClient) => one.call('leaving', { node: node.ref, predecessor: node.ref, successors: [] } as never)
+    belong: (one: RingClient) =>
+      one.call('leaving', { node: node.ref, predecessor: node.ref, successors: [] } as never),
+    giveUp: (one: RingClient) => one.call('declareGone', { address: 'a:1', confirm: true })
   }
   const may: Record<Role, (keyof typeof calls)[]> = {
     observer: ['look'],
     client: ['look', 'write'],
     peer: ['look', 'write', 'belong'],
-    admin: ['look', 'write', 'belong']
+    admin: ['look', 'write', 'belong', 'giveUp']
   }
   for (const [role, allowed] of Object.entries(may)) {
     const one = client(node, mintToken(SECRET, role as Role))
@@ -81,6 +83,13 @@ test('each role may call only its own methods', async () => {
       expect(message.startsWith('role may not call '), `${role} ${name}`).toBe(!allowed.includes(name as never))
     }
   }
+})
+
+test('not even an admin may send a roster, which only nodes do', async () => {
+  const admin = client(await member(ID.a, Credentials.ofRing(SECRET)), mintToken(SECRET, 'admin'))
+  await expect(admin.call('roster', { life: '', since: 0, era: 9, folders: [] })).rejects.toThrow(
+    'only available over links'
+  )
 })
 
 test('links are for members with the same secret', async () => {

@@ -22,11 +22,12 @@ const SERVICES: Readonly<Record<string, ReadonlySet<Role>>> = {
   'grpc.reflection.v1alpha.ServerReflection': allRoles
 }
 
-/** Methods that allow more roles than their service. */
+/** Methods that allow other roles than their service. */
 const METHODS: Readonly<Record<string, ReadonlySet<Role>>> = {
   '/toruslab.Ring/Ping': allRoles,
   '/toruslab.Ring/Neighbours': allRoles,
   '/toruslab.Ring/Route': allRoles,
+  '/toruslab.Ring/DeclareGone': admins,
   '/toruslab.Storage/Lookup': allRoles,
   '/toruslab.Storage/Put': users,
   '/toruslab.Storage/Get': users,

@@ -1,30 +1,36 @@
 /**
- * Blackouts: all processes stop at once, as when the power fails or the user quits the lab. The ring then restarts from
- * its disks: one node bootstraps it, and the others join. No node remembers the earlier views.
+ * Blackouts: all processes stop at once, as when the power fails. The ring then restarts from its folders, with an
+ * operator who does what the waiting nodes say: starts the nodes that they name, or declares lost folders gone.
  */
-import type { Id } from '../../../shared/ring/ids'
-import type { PlannedFault } from './planned-fault'
-import type { SimFaults } from './fault-interpreter'
+import type { MissingNode } from '../../../shared/wording/restart-wait'
+import { ChordError } from '../../chord/errors'
+import { savedRoster } from '../../chord/restart/saved-roster'
 import { SimRandom } from '../../sim/random'
-import { name, type Slot } from './slot'
+import type { SimFaults } from './fault-interpreter'
+import type { PlannedFault } from './planned-fault'
+import { durableStateOf, name, type Slot } from './slot'
 import type { World } from './world'
 
 export interface BlackoutDeps {
   log(text: string): void
-  freshId(share: number): Id
   /** Sets up the clock and disk of a slot's next process. Resolves to whether it can start. */
   prepare(slot: Slot): Promise<boolean>
 }
 
-/** Fraction of blackouts after which a new, empty node bootstraps the ring. */
-const EMPTY_FIRST_NODE = 0.2
+/** Fraction of blackouts that destroy a folder. */
+const LOSES_FOLDER = 0.25
+/** How often the operator looks at the nodes. */
+const OPERATOR_MS = 500
 
 export class Blackouts {
   readonly #world: World
   readonly #faults: SimFaults
   readonly #deps: BlackoutDeps
-  /** The slots that have yet to restart, the bootstrap node first. */
-  #down: Slot[] = []
+  /** The slots that are about to start, in order. */
+  #due: Slot[] = []
+  /** The slots whose folders were destroyed, with the number of processes that they had run by then. */
+  readonly #lost = new Map<Slot, number>()
+  readonly #starting = new Set<Slot>()
 
   constructor(world: World, faults: SimFaults, deps: BlackoutDeps) {
     this.#world = world
@@ -32,40 +38,106 @@ export class Blackouts {
     this.#deps = deps
   }
 
-  play({ a, b, c, ms }: PlannedFault): void {
+  play({ b, c, ms }: PlannedFault): void {
     const world = this.#world
-    if (this.#down.length > 0) return
+    if (this.#due.length > 0 || world.members().length === 0) return
+    const random = new SimRandom(`${world.profile.seed}/blackout/${c}`)
     const up = world.up()
-    const first = Math.floor(a * up.length)
-    this.#down = [...up.slice(first), ...up.slice(0, first)]
-    if (b < EMPTY_FIRST_NODE) this.#down.unshift(world.addSlot(this.#deps.freshId(c)))
+    // A node that has long been down may be the first to start. Otherwise it starts only if the ring asks for it.
+    const order = world.slots.filter((slot) => up.includes(slot) || random.chance(0.3))
+    this.#due = order
+      .map((slot) => ({ slot, at: random.next() }))
+      .sort((x, y) => x.at - y.at)
+      .map(({ slot }) => slot)
     this.#deps.log(`all nodes crash, and start again after ${Math.ceil(ms)} ms`)
     for (const slot of up) this.#faults.crash(slot)
     world.network.era++
     world.views.forget()
-    world.data.blackout()
-    // The lab starts its nodes together, but nodes in separate processes may start one by one.
-    const random = new SimRandom(`${world.profile.seed}/blackout/${c}`)
-    const gapMs = c < 0.5 ? 0 : random.magnitude(1, 2000)
-    for (const i of this.#down.keys()) world.clock.deadline(ms + i * gapMs, () => void this.#startNext())
+    if (b < LOSES_FOLDER) this.#loseFolder(random)
+    const wasRestarting = world.data.isRestarting
+    world.data.restartBegins()
+    world.restClients(ms)
+    const gapMs = c < 0.5 ? 0 : random.magnitude(1, 4000) / this.#due.length
+    for (const i of this.#due.keys()) world.clock.deadline(ms + i * gapMs, () => void this.#startNext())
+    if (!wasRestarting) world.clock.deadline(ms + OPERATOR_MS, () => this.#operate())
   }
 
-  /** Ends the faults: restarts all remaining nodes at once. */
+  #loseFolder(random: SimRandom): void {
+    const slot: Slot | undefined = random.pick(this.#world.slots.filter(({ hasDisk }) => hasDisk))
+    if (slot === undefined) return
+    this.#deps.log(`the folder of ${name(slot)} is destroyed`)
+    this.#world.destroyFolder(slot)
+    this.#lost.set(slot, slot.incarnations)
+    if (random.chance(0.5)) this.#due = this.#due.filter((one) => one !== slot)
+  }
+
+  /** Whether the slot has lost a folder. The operator could not tell its folders apart at different addresses. */
+  hasLostFolder(slot: Slot): boolean {
+    return this.#lost.has(slot)
+  }
+
+  /** Ends the faults: starts all remaining nodes at once. The operator carries on until the ring serves. */
   async stop(): Promise<void> {
-    while (this.#down.length > 0) await this.#startNext()
+    for (let left = 2 * this.#due.length; left > 0; left--) await this.#startNext()
   }
 
   async #startNext(): Promise<void> {
-    const world = this.#world
-    const slot = this.#down.shift()
-    if (slot === undefined || slot.node !== null) return
+    const slot = this.#due.shift()
     // Try again later: the disk recovers when the faults end, at the latest.
-    if (!(await this.#deps.prepare(slot))) return void this.#down.push(slot)
-    const contacts = world.members().slice(0, 3)
-    world.log(
-      `${name(slot)} ${contacts.length === 0 ? 'bootstraps the ring' : 'joins'} with ${slot.store.size} records`
+    if (slot !== undefined && !(await this.#start(slot))) this.#due.push(slot)
+  }
+
+  /** Resolves to whether the slot has a process. */
+  async #start(slot: Slot): Promise<boolean> {
+    const world = this.#world
+    if (slot.node !== null || this.#starting.has(slot)) return true
+    this.#starting.add(slot)
+    const isPrepared = await this.#deps.prepare(slot)
+    this.#starting.delete(slot)
+    if (slot.node !== null) return true
+    if (!isPrepared) return false
+    const roster = slot.hasDisk ? savedRoster(durableStateOf(slot), '') : null
+    const knowsRing = (roster?.folders.length ?? 0) > 0
+    const contacts = world.up().slice(0, knowsRing && slot.index % 2 === 0 ? 0 : 1)
+    // A first node without its folder would start another ring, which is an exception to the guarantee.
+    if (contacts.length === 0 && !knowsRing && world.slots.some((one) => one !== slot && one.isInRoster)) {
+      this.#due.unshift(...world.slots.filter((one) => one.isInRoster && !this.#due.includes(one)).slice(0, 1))
+      return false
+    }
+    world.log(`${name(slot)} starts with ${slot.store.size} records, through ${contacts.map(name).join() || 'no node'}`)
+    if (!knowsRing) slot.isInRoster = false
+    this.#faults.forget(slot.id, 'crash')
+    world.join(slot, contacts)
+    return true
+  }
+
+  #operate(): void {
+    const world = this.#world
+    const up = world.up()
+    const isServing = up.every(({ node }) => node?.isOnRing === true && node.restart?.isClosed === false)
+    if (this.#due.length === 0 && up.length > 0 && isServing) return world.data.restartEnds()
+    void this.#startNext()
+    const named = new Map(
+      up.flatMap((at) => (at.node?.restart?.missing ?? []).map((one) => [one.node.address, { at, one }]))
     )
-    if (contacts.length === 0) world.boot(slot).bootstrap(true)
-    else world.join(slot, contacts)
+    for (const { at, one } of named.values()) this.#attendTo(one, at)
+    world.clock.deadline(OPERATOR_MS, () => this.#operate())
+  }
+
+  #attendTo({ node, why }: MissingNode, at: Slot): void {
+    const world = this.#world
+    const slot = world.slots.find(({ id }) => id === node.id)
+    if (slot === undefined || this.#due.includes(slot)) return
+    const isEmpty = !slot.hasDisk || this.#lost.get(slot) === slot.incarnations
+    if (slot.node === null && !isEmpty) return void this.#start(slot)
+    // A node that still runs must be stopped first, unless it answers.
+    const isReplaced = why === 'other-folder' && this.#faults.isCalm
+    const isOver = slot.node === null || isReplaced || (!slot.hasDisk && slot.ref.address !== node.address)
+    if (!isOver) return
+    world.log(`the operator declares ${node.address} gone at ${name(at)}`)
+    at.node?.restart?.declareGoneAt({ address: node.address, confirm: true }).catch((cause: unknown) => {
+      const { code, message } = ChordError.from(cause)
+      if (code !== 'invalid') world.errors.push(message)
+    })
   }
 }

@@ -58,7 +58,7 @@ export class Workload {
   }
 
   #request(): void {
-    const members = this.#world.members()
+    const members = this.#world.callable()
     const anyKey = `key-${this.#random.int(this.#world.profile.keys)}`
     const key = this.#keyAtRisk() ?? anyKey
     const kind = this.#random.next()

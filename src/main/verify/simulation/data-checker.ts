@@ -7,6 +7,8 @@ import { type Arc, common, idBefore, overlaps } from '../../chord/arcs'
 import { compareVersions, forgettableMs } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import type { ViewName } from '../../chord/replication/view'
+import type { Store } from '../../chord/ports'
+import { DestroyedData } from './destroyed-data'
 import { Histories } from './histories'
 import { holds, type AckedWrites } from './acked-writes'
 import { hasFalseRefusals } from './planned-fault'
@@ -48,6 +50,8 @@ export class DataChecker {
   readonly #forgotten = new Map<Id, Version>()
   /** The last record of each key that a node dropped. */
   readonly #dropped = new Map<Slot, Map<string, StoredRecord>>()
+  readonly #destroyed = new DestroyedData()
+  #isRestarting = false
 
   constructor(world: Watched) {
     this.#world = world
@@ -86,11 +90,39 @@ export class DataChecker {
     return hasFalseRefusals(profile.faults) || views.wasBegunTwice(arc)
   }
 
-  /** All nodes have stopped. The next ring's versions exceed those on the disks only if the clocks agree. */
-  blackout(): void {
-    const { clock, profile } = this.#world
-    const agree = profile.skewMs === 0 && !profile.faults.some(({ kind }) => kind === 'clock-set-right')
-    this.histories.beganAnew({ atMs: clock.now(), has: () => true, isAlone: agree })
+  /** From a blackout until the ring serves again. */
+  get isRestarting(): boolean {
+    return this.#isRestarting
+  }
+
+  restartBegins(): void {
+    this.#isRestarting = true
+    this.#excuseDestroyed()
+  }
+
+  restartEnds(): void {
+    this.#isRestarting = false
+  }
+
+  /** These records and notes no longer exist: a disk is lost or damaged, or a node without one has crashed. */
+  destroyed(store: Store): void {
+    if (this.#world.profile.keepsRosters !== true) return
+    this.#destroyed.add(store)
+    if (this.#isRestarting) this.#excuseDestroyed()
+  }
+
+  #excuseDestroyed(): void {
+    const { clock, slots } = this.#world
+    for (const keyId of this.#destroyed.takeLost(
+      slots.map(({ store }) => store),
+      this.#forgotten
+    ))
+      this.histories.beganAnew({ atMs: clock.now(), has: (key) => this.#world.hash(key) === keyId, isAlone: true })
+  }
+
+  /** Whether every note on the collection of the key's tombstone was destroyed. */
+  lostDeletion(keyId: Id): boolean {
+    return this.#destroyed.lostDeletions.has(keyId)
   }
 
   /** K3: no two nodes serve the same key as sole members of their views. */
@@ -120,6 +152,8 @@ export class DataChecker {
   viewBegan(coordinator: Slot, view: ViewName): void {
     const { profile, views, ledger } = this.#world
     if (profile.withinGuarantee !== true || this.histories.hasRestarts) return
+    // A closed ring is still collecting the records from its folders, and serves none.
+    if (coordinator.node?.restart?.isClosed === true) return
     const { epoch } = view
     // A view that is announced late may have been replaced already.
     const begun = views.current.filter((one) => one.epoch === epoch).flatMap((one) => common(one, view))
@@ -257,7 +291,7 @@ export class DataChecker {
     }
     if (newest === undefined || this.#away.has(keyId) || compareVersions(version, newest) >= 0) return
     if (this.#world.ledger.wasDestroyed(keyId, newest, Number.NEGATIVE_INFINITY)) return
-    if (this.hasForked(keyId)) return
+    if (this.hasForked(keyId) || this.lostDeletion(keyId)) return
     this.found(
       'K6 replaced stays replaced',
       `${key} was read at ${version.wallMs} after ${newest.wallMs} was acknowledged`

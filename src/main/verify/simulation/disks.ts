@@ -67,7 +67,10 @@ export class Disks {
     const damaged = disk.spoil()
     ledger.destroy(damaged, [disk.image(), ...this.#others(slot)], clock.now())
     const reported: string[] = []
+    const { forgotten } = slot.store
     slot.store = await loadStore(disk, this.#options(slot, disk, reported))
+    // Damage also voids the notes on collected tombstones.
+    if (damaged.size > 0) data.destroyed(Object.assign(damaged, { forgotten }))
     if (damaged.size > 0 !== reported.length > 0)
       data.found(
         'K10 what a disk lost is told',

@@ -13,6 +13,7 @@ export class SimFaults {
   readonly #world: World
   readonly #schedule: FaultSchedule
   readonly #contacts: () => readonly Slot[]
+  #isCalm = true
 
   /** Nodes that restart when their crash fault is cleared join through `contacts`. */
   constructor(world: World, contacts: () => readonly Slot[]) {
@@ -25,6 +26,9 @@ export class SimFaults {
       clock,
       atMs: () => clock.now(),
       changed: (views) => {
+        this.#isCalm = views.every(
+          ({ state, what }) => state !== 'on' || what.kind === 'crash' || what.kind === 'clock'
+        )
         const on = views.filter(({ state, what }) => state === 'on' && what.kind !== 'crash' && what.kind !== 'hang')
         faults.set(
           on.map(({ fault, what, flap }) => ({ fault, what, flap })),
@@ -35,6 +39,11 @@ export class SimFaults {
       end: (fault) => this.#act(fault, 'end'),
       onPhase: () => undefined
     })
+  }
+
+  /** Whether every node that runs can answer every other. */
+  get isCalm(): boolean {
+    return this.#isCalm
   }
 
   /** Sets faults. Immediate ones are in effect when it resolves, within the same simulation event. */

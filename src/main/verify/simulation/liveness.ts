@@ -73,6 +73,7 @@ export class LivenessBound {
 
   #everyArcServed(): boolean {
     const up = this.#world.up()
+    if (this.#world.data.isRestarting && !this.#world.isStuck()) return false
     // A vanished host excuses ranges that are not served, but not a node that is still looking for the ring. Reads would
     // miss the records on its disk.
     if (this.#world.isStuck()) return up.length === this.#world.members().length
@@ -99,6 +100,7 @@ export class LivenessBound {
 /** Why a node does not yet serve its arc, or null. */
 function unserved({ node, id }: Slot): string | null {
   const name = nodeLabel(id)
+  if (node?.restart?.problem !== undefined) return `${name} says: ${node.restart.problem}`
   if (node === null || node.state !== 'running') return `${name} is ${node?.state ?? 'down'}`
   const { servedFrom, predecessor } = node.beliefs()
   if (servedFrom !== predecessor)

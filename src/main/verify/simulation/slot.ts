@@ -3,6 +3,7 @@ import type { Id } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import type { DurableState, Store } from '../../chord/ports'
+import { DiskStore } from '../../store/disk-store'
 import type { SimDisk } from '../../sim/disk'
 import type { Endpoint } from '../../sim/network'
 
@@ -15,8 +16,12 @@ export interface Slot {
   ref: NodeRef
   /** The records that its process holds, or would load. */
   store: Store
-  /** The durable state of its services. */
-  readonly durableState: DurableState
+  /** Its durable state, unless its store has one. */
+  durableState: DurableState
+  /** Whether it has been on the ring with its present folder. */
+  isInRoster: boolean
+  /** Its neighbours when its last process ended, if it has a folder. */
+  formerPeers: readonly NodeRef[]
   /** Null unless it has a disk that can fail. */
   disk: SimDisk | null
   node: ChordNode | null
@@ -34,6 +39,11 @@ export interface Slot {
   hasDisk: boolean
   /** Callbacks of waiting clients, called when the process dies. */
   onDeath: Set<() => void>
+}
+
+/** The durable state that a process at the slot has. */
+export function durableStateOf({ store, durableState }: Slot): DurableState {
+  return store instanceof DiskStore ? store.durableState : durableState
 }
 
 /** The address of a slot's nth incarnation, which may listen at a new address. */

@@ -98,6 +98,7 @@ export class ViewChecker {
   forget(): void {
     this.#seen = []
     this.#open = []
+    this.#lostMajority.length = 0
   }
 
   /**

@@ -7,6 +7,7 @@ import type { NodeRef } from '../../../shared/model/types'
 import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 import type { RequestOf } from '../../chord/messages'
+import type { RestartOptions } from '../../chord/restart/ports'
 import type { Store } from '../../chord/ports'
 import { MemoryDurableState } from '../../chord/services/durable-state'
 import { deferred } from '../../chord/timers'
@@ -24,7 +25,7 @@ import { SimClock } from '../../sim/clock'
 import { SimNetwork } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import { SimTransport } from '../../sim/transport'
-import { addressesOf, addressOf, name, type Slot } from './slot'
+import { addressesOf, addressOf, durableStateOf, name, type Slot } from './slot'
 import { TraceHash } from '../../sim/trace-hash'
 import { ViewChecker } from './view-checker'
 import { WatchedStore } from './watched-store'
@@ -119,6 +120,11 @@ export class World {
     return this.slots.filter((slot) => slot.node !== null)
   }
 
+  /** Slots that clients call. A node with a roster must give right answers before it is on the ring, too. */
+  callable(): Slot[] {
+    return this.profile.keepsRosters === true ? this.up() : this.members()
+  }
+
   /** Slots whose node is on the ring. */
   members(): Slot[] {
     return this.slots.filter((slot) => slot.node !== null && slot.node.isOnRing)
@@ -143,6 +149,8 @@ export class World {
       ref: { id, address: addressOf(index, 0) },
       store: new MemoryStore(),
       durableState: new MemoryDurableState(id),
+      isInRoster: false,
+      formerPeers: [],
       disk: null,
       node: null,
       endpoint: null,
@@ -151,7 +159,9 @@ export class World {
       together: [],
       hasStabilized: false,
       pausedMs: Number.NEGATIVE_INFINITY,
-      hasDisk: false,
+      hasDisk:
+        this.profile.keepsRosters === true &&
+        new SimRandom(`${this.profile.seed}/folder/${index}`).chance(this.profile.disks),
       onDeath: new Set()
     }
     this.slots.push(slot)
@@ -164,11 +174,12 @@ export class World {
   }
 
   /** Starts a process at `slot` with the contents of its disk; the node does nothing yet. */
-  boot(slot: Slot): ChordNode {
+  boot(slot: Slot, isFirst = false): ChordNode {
     slot.incarnations++
     const { seed, successors, replicas, maxTimerLagMs, batchRecords } = this.profile
     const random = new SimRandom(`${seed}/node/${slot.index}/${slot.incarnations}`)
-    slot.hasDisk = random.chance(this.disks.share)
+    const { keepsRosters = false } = this.profile
+    if (!keepsRosters) slot.hasDisk = random.chance(this.disks.share)
     const { faults, clock } = this
     const lags = new SimRandom(`${seed}/lag/${slot.index}/${slot.incarnations}`)
     const timerLagMs = (): number => maxTimerLagMs * lags.next()
@@ -188,6 +199,7 @@ export class World {
         batchRecords,
         ...(this.profile.mergesAll === true ? { maxViews: 1 } : {}),
         periodicOnly: this.profile.periodicOnly,
+        restart: keepsRosters ? this.#restartOptions(slot, isFirst) : undefined,
         stabilizeIntervalMs: STABILIZE_INTERVAL_MS,
         rpcTimeoutMs: this.rpcTimeoutMs
       },
@@ -197,7 +209,7 @@ export class World {
         random,
         store: new WatchedStore(slot.store, (record) => this.data.dropping(slot, record)),
         hash: (text) => this.hash(text),
-        durableState: slot.durableState,
+        durableState: durableStateOf(slot),
         emit: (event) => {
           if (process.alive) this.#onEvent(slot, event)
         }
@@ -210,6 +222,11 @@ export class World {
     slot.leaving = false
     slot.pausedMs = Number.NEGATIVE_INFINITY
     return node
+  }
+
+  #restartOptions({ hasDisk, formerPeers }: Slot, isFirst: boolean): RestartOptions {
+    const hooks = { ringId: () => '', mayDial: () => true, onGone: () => {}, onWait: () => {} }
+    return { hasFolder: hasDisk, isFirst, formerPeers, bits: this.space.bits, ...hooks }
   }
 
   /** Starts an Ideal ring of `ids`, in which each node serves its arc and knows all others. */
@@ -229,14 +246,17 @@ export class World {
 
   /** Starts a node at `slot` and joins it through any of `contacts`. A failed join is retried. */
   join(slot: Slot, contacts: readonly Slot[]): void {
-    const node = this.boot(slot)
+    const node = this.boot(slot, contacts.length === 0)
     const { endpoint } = slot
     const current = (): NodeRef[] =>
-      this.members()
-        .slice(0, 3)
-        .map(({ ref }) => ref)
+      (this.members().length > 0 ? this.members() : this.callable()).slice(0, 3).map(({ ref }) => ref)
     const attempt = (through: readonly NodeRef[]): void => {
-      node.join(through, current).catch((cause) => {
+      const entered = async (): Promise<void> => {
+        await node.enter(() => through, slot.incarnations > 1, current)
+        slot.isInRoster = slot.hasDisk
+      }
+      const joined = node.restart === undefined ? node.join(through, current) : entered()
+      joined.catch((cause) => {
         if (slot.endpoint !== endpoint) return
         this.log(`${name(slot)} could not join: ${messageOf(cause)}`)
         // Its contacts may be gone for good; an operator would then supply others.
@@ -251,19 +271,26 @@ export class World {
     if (slot.node === null) return
     this.data.dies(slot)
     this.#end(slot, withHost)
-    if (slot.hasDisk) return this.disks.cutOff(slot)
-    this.ledger.destroy(
-      slot.store,
-      this.slots.filter((one) => one !== slot).map((one) => one.store),
-      this.clock.now()
-    )
-    slot.store = new MemoryStore()
+    if (slot.hasDisk) this.disks.cutOff(slot)
+    else this.destroyFolder(slot)
+  }
+
+  /** Destroys all that a slot without a process has stored. */
+  destroyFolder(slot: Slot): void {
+    const { store } = slot
+    const others = this.slots.filter((one) => one !== slot).map((one) => one.store)
+    this.ledger.destroy(store, others, this.clock.now())
+    const durableState = new MemoryDurableState(`${slot.id}/${slot.incarnations}`)
+    Object.assign(slot, { store: new MemoryStore(), disk: null, durableState, isInRoster: false, formerPeers: [] })
+    this.data.destroyed(store)
   }
 
   #end(slot: Slot, withHost: boolean): void {
     const { node, endpoint } = slot
     if (node === null || endpoint === null) return
     this.ends++
+    if (slot.hasDisk && node.state !== 'starting')
+      slot.formerPeers = [...node.successors(), node.ref(node.beliefs().predecessor)].filter(({ id }) => id !== slot.id)
     this.limits.died(node.life, this.clock.now(), this.faults.isPaused(slot.id))
     this.network.close(endpoint, withHost)
     node.halt()
@@ -297,6 +324,8 @@ export class World {
         this.data.left(slot)
         this.limits.left(slot.id, ranges, this.sideOf(slot.id))
         this.#end(slot, false)
+        // The next restart must not wait for this folder, and its node may be the first to start.
+        if (slot.hasDisk && this.profile.keepsRosters === true) return this.disks.cutOff(slot)
         // It was not allowed to abandon keys, so a record that it failed to hand off is not forgiven.
         slot.store = new MemoryStore()
         slot.disk = null

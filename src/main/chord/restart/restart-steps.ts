@@ -1,0 +1,104 @@
+/** The decisions of a restart from data folders, as pure functions (design decision 1). */
+import type { NodeRef } from '../../../shared/model/types'
+import type { MissingNode } from '../../../shared/wording/restart-wait'
+import type { Folder } from './roster'
+
+/**
+ * Where a node is in its start. `starting`: it must not be left behind by a ring that starts now. `waiting`: it is ready
+ * for that. `entering`: it is joining, or has left. `closed`: it is on a ring that awaits records. `no-roster`: it is on a
+ * ring, and keeps no roster.
+ */
+export const PHASES = ['no-roster', 'starting', 'waiting', 'entering', 'closed', 'serving'] as const
+export type Phase = (typeof PHASES)[number]
+
+/** What a node says about itself with each part of its roster. */
+export interface Standing {
+  readonly phase: Phase
+  /** Empty if it has no folder. */
+  readonly disk: string
+  /** Whether all that it has been told is on its disk. */
+  readonly isSaved: boolean
+  readonly replicas: number
+  /** Former neighbours without folders that keep it `starting`: they may still run the ring. */
+  readonly silent: readonly NodeRef[]
+}
+
+/** How a call to a node ended. `down` is proof that the node does not run, and `silent` is not. */
+export interface Contact {
+  readonly node: NodeRef
+  readonly reply: Standing | 'down' | 'silent'
+}
+
+/** The reply of a node that keeps no roster. */
+export const NO_ROSTER: Standing = { phase: 'no-roster', disk: '', isSaved: false, replicas: 0, silent: [] }
+
+/** Outranks every revision that the folder's node may have reached without telling this one. */
+const GONE_REVISIONS = 1_000_000
+
+export const declaredGone = (folder: Folder): Folder => ({
+  ...folder,
+  revision: folder.revision + GONE_REVISIONS,
+  state: 'gone'
+})
+
+export const released = (folder: Folder): Folder => ({ ...folder, revision: folder.revision + 1, state: 'left' })
+
+/** An entry for a node whose folder is unknown. */
+export const standIn = (node: NodeRef): Folder => ({ disk: '', node, revision: 0, era: 0, state: 'holds' })
+
+export const standingOf = ({ reply }: Contact): Standing | undefined => (typeof reply === 'string' ? undefined : reply)
+
+export function isOnRing(contact: Contact): boolean {
+  const phase = standingOf(contact)?.phase
+  return phase === 'closed' || phase === 'serving' || phase === 'no-roster'
+}
+
+/** The nodes of those `folders` that are behind none of the replies. */
+export function missingAmong(folders: readonly Folder[], contacts: readonly Contact[]): MissingNode[] {
+  const present = new Set(contacts.map((contact) => standingOf(contact)?.disk))
+  return folders.flatMap(({ disk, node }): MissingNode[] => {
+    if (disk !== '' && present.has(disk)) return []
+    const replies = contacts.filter((one) => one.node.address === node.address).map(({ reply }) => reply)
+    if (replies.some((reply) => typeof reply !== 'string')) return [{ node, why: 'other-folder' }]
+    return [{ node, why: replies.includes('silent') ? 'silent' : 'down' }]
+  })
+}
+
+/**
+ * The former neighbours that may still run the ring, with newer writes in their memory. The roster decides about those
+ * that it lists with a folder, or as gone.
+ */
+export function silentAmong(
+  formerPeers: readonly NodeRef[],
+  folders: readonly Folder[],
+  contacts: readonly Contact[]
+): NodeRef[] {
+  return formerPeers.filter(
+    ({ id, address }) =>
+      contacts.some(({ node, reply }) => reply === 'silent' && node.id === id && node.address === address) &&
+      !folders.some(({ node, disk, state }) => node.id === id && (disk !== '' || state !== 'left'))
+  )
+}
+
+/** What a node on no ring knows after a round of calls, in which it has found no ring. */
+export interface Round {
+  readonly own: Standing
+  /** Whether the node was told to join no other. */
+  readonly isFirst: boolean
+  readonly holders: readonly Folder[]
+  readonly contacts: readonly Contact[]
+}
+
+/**
+ * Whether this node starts the ring. Only a holder may, because all holders know each other, and so agree on which one.
+ * A ring without holders starts at its first node.
+ */
+export function startsRing({ own, isFirst, holders, contacts }: Round): boolean {
+  const standings = [own, ...contacts.flatMap((contact) => standingOf(contact) ?? [])]
+  if (own.phase !== 'waiting' || standings.some(({ phase }) => phase === 'entering')) return false
+  if (holders.length === 0) return isFirst
+  const isWaiting = ({ disk }: Folder): boolean =>
+    disk !== '' && standings.some((one) => one.disk === disk && one.phase === 'waiting')
+  const isFirstHolder = holders.some(({ disk }) => disk === own.disk) && holders.every(({ disk }) => disk >= own.disk)
+  return isFirstHolder && holders.every(isWaiting)
+}

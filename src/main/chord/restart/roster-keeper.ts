@@ -1,0 +1,125 @@
+/** Keeps a node's roster: saves it, and keeps the entry of the node's own folder true. */
+import type { NodeRef } from '../../../shared/model/types'
+import type { Clock, DurableState, Store } from '../ports'
+import type { Ring } from '../ring/ring'
+import { detach } from '../timers'
+import { released, standIn } from './restart-steps'
+import { type Folder, Roster } from './roster'
+import { rosterName, savedRoster, type SavedRoster } from './saved-roster'
+
+export interface RosterKeeperDeps {
+  readonly self: NodeRef
+  readonly clock: Clock
+  readonly ring: Ring
+  readonly store: Store
+  /** Absent if the node has no folder. */
+  readonly folder: DurableState | undefined
+  /** The neighbours that the folder names. They stand in for a roster if it has none. */
+  readonly formerPeers: readonly NodeRef[]
+  ringId(): string
+  /** Called with the entries that have changed. */
+  onChange(changed: readonly Folder[]): void
+}
+
+export class RosterKeeper {
+  readonly roster = new Roster()
+  /** Empty if the node has no folder. */
+  readonly disk: string
+  /** Whether the node may receive records: from its decision to enter a ring until it has left. */
+  takesPart = false
+  readonly #deps: RosterKeeperDeps
+  #saving: { readonly of: string; readonly done: Promise<boolean> } | null = null
+
+  constructor(deps: RosterKeeperDeps) {
+    this.#deps = deps
+    const { folder, formerPeers } = deps
+    this.disk = folder?.disk ?? ''
+    const saved = folder === undefined ? null : savedRoster(folder, deps.ringId())
+    this.roster.merge(saved?.era ?? 0, saved?.folders ?? formerPeers.map(standIn))
+    this.#correct(false)
+  }
+
+  get own(): Folder | undefined {
+    return this.roster.folderWith(this.disk)
+  }
+
+  /** The holders other than this node's folder. */
+  get others(): Folder[] {
+    return this.roster.holders.filter((folder) => folder !== this.own)
+  }
+
+  /** Whether the ring of the present era awaits this folder's records. */
+  get isAwaited(): boolean {
+    return this.own?.state === 'holds' && this.own.era < this.roster.era
+  }
+
+  /** Takes entries from a peer, or from this node itself. */
+  merge(folders: readonly Folder[], era = 0): void {
+    const { serial } = this.roster
+    const hasHandedIn = this.#deps.ring.isOnRing && !this.isAwaited
+    const changed = this.roster.merge(era, folders)
+    this.#correct(hasHandedIn)
+    if (this.roster.serial === serial) return
+    detach(this.#deps.clock, this.save())
+    this.#deps.onChange(changed)
+  }
+
+  /** Records that the ring of `era` has this folder's records. */
+  handedIn(era: number): void {
+    this.merge([this.#claim(era)])
+  }
+
+  /**
+   * A ring that serves does not wait for folders that it has never had, or has given up. Their records arrive as orphans.
+   * The neighbours of an old folder may even have left long ago.
+   */
+  foundServing(): void {
+    const unknown = this.roster.holders.filter(({ era }) => era === 0)
+    this.merge(unknown.map((folder) => (folder === this.own ? this.#claim(this.roster.era) : released(folder))))
+  }
+
+  #claim(era: number): Folder {
+    return { disk: this.disk, node: this.#deps.self, revision: (this.own?.revision ?? 0) + 1, era, state: 'holds' }
+  }
+
+  #correct(hasHandedIn: boolean): void {
+    const { self } = this.#deps
+    const era = this.#correctEra(hasHandedIn)
+    // This node's own entry, and all that its folder knew, travel ahead of the news that it is back.
+    const standIns = this.roster.folders.filter(
+      ({ disk, node, state }) =>
+        disk === '' && state !== 'left' && (node.id === self.id || node.address === self.address)
+    )
+    this.roster.merge(0, [...(era === null ? [] : [this.#claim(era)]), ...standIns.map(released)])
+  }
+
+  /** The era with which the own entry must be renewed; null if it is right. */
+  #correctEra(hasHandedIn: boolean): number | null {
+    const { own, roster } = this
+    const { self, store } = this.#deps
+    if (this.disk === '') return null
+    if (own?.state !== 'holds') return this.takesPart ? roster.era : store.size > 0 ? 0 : null
+    // An era can begin while this node serves, if two rings meet.
+    const era = hasHandedIn ? roster.era : own.era
+    return era === own.era && own.node.address === self.address ? null : era
+  }
+
+  /** Resolves to whether the roster is on disk. Writes only if it, or the number of copies, has changed. */
+  save(): Promise<boolean> {
+    const { folder, ring, ringId } = this.#deps
+    if (folder === undefined) return Promise.resolve(false)
+    const { roster } = this
+    const of = `${ringId()} ${roster.serial} ${ring.replicas}`
+    if (this.#saving?.of === of) return this.#saving.done
+    const saved: SavedRoster = { era: roster.era, folders: roster.folders, replicas: ring.replicas }
+    const done = Promise.resolve(folder.write(rosterName(ringId()), JSON.stringify(saved))).then(
+      () => true,
+      () => {
+        this.#saving = null
+        return false
+      }
+    )
+    this.#saving = { of, done }
+    return done
+  }
+}

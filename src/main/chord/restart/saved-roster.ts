@@ -1,0 +1,18 @@
+/** How a folder stores its roster. */
+import type { DurableState } from '../ports'
+import type { Folder } from './roster'
+
+/** What a folder stores about its ring. */
+export interface SavedRoster {
+  readonly era: number
+  readonly folders: readonly Folder[]
+  readonly replicas: number
+}
+
+/** A folder that moves to another ring starts another roster. */
+export const rosterName = (ringId: string): string => `roster/${ringId}`
+
+/** The roster that a folder has saved for a ring; null if there is none. */
+export function savedRoster(state: DurableState, ringId: string): SavedRoster | null {
+  return JSON.parse(state.read(rosterName(ringId)) ?? 'null') as SavedRoster | null
+}

@@ -1,0 +1,50 @@
+/** `gone`: gives up a data folder that a ring of processes waits for, or would wait for at its next restart. */
+import { ChordError } from '../../chord/errors'
+import type { ResponseOf } from '../../chord/messages'
+import { addressOf } from '../../rpc/security/address'
+import { EXIT } from '../../startup/exit-codes'
+import { defineCommand, flag, OptionError, type Values } from '../../startup/options'
+import { parseAddress } from '../address'
+import { NodeTarget } from '../target/node-target'
+import { onTarget, TARGET_OPTIONS } from '../target/open'
+import { printJson, printLine } from '../terminal'
+
+const OPTIONS = { ...TARGET_OPTIONS, confirm: flag('accept the loss of the writes that only this folder holds') }
+
+export const goneCommand = defineCommand({
+  arguments: { '<ADDRESS>': 'host:port of the node that had the folder' },
+  options: OPTIONS,
+  notes: `--at names a node that runs. On a ring with credentials, this needs an admin's.
+Without --confirm, it says what may be lost, changes nothing and exits with 2.`,
+  run: declareGone
+})
+
+async function declareGone(flags: Values<typeof OPTIONS>, text: string): Promise<number> {
+  const address = addressOf(parseAddress('address', text))
+  const confirm = flags.confirm === true
+  const reply = await onTarget(flags, (target) => {
+    if (!(target instanceof NodeTarget)) throw new OptionError('this command needs a node: --at host:port')
+    return target.declareGone(address, confirm).catch((cause: unknown) => {
+      const { code, message } = ChordError.from(cause)
+      if (code === 'refused') throw new OptionError(`this command needs an admin's credentials: ${message}`)
+      throw code === 'invalid' ? new OptionError(message) : cause
+    })
+  })
+  if (!confirm) throw new OptionError(`${risksOf(address, reply)} To accept that, repeat this command with --confirm.`)
+  if (flags.json === true) printJson({ gone: address })
+  else printLine(`The ring no longer waits for the data folder that ${address} had. Do not start a node with it again.`)
+  return EXIT.done
+}
+
+function risksOf(address: string, { why, isServing }: ResponseOf<'declareGone'>): string {
+  const first = {
+    down: '',
+    silent: `${address} does not answer, but may still run: stop that node first, or it may serve old values. `,
+    'other-folder': `${address} runs with another folder: check its --data first. `
+  }[why]
+  const loss = isServing
+    ? 'The ring serves without this folder. Any write that only it holds stays lost.'
+    : 'Writes that only this folder holds will be lost, and older values or deleted keys may return. ' +
+      'If its node stopped after most others, that can be every key.'
+  return `nothing was changed. ${first}${loss}`
+}

@@ -1,0 +1,67 @@
+/** The wording of a ring that waits for data folders, for the logs, `status`, the window and refusals. */
+import { MAX_BITS } from '../ring/limits'
+import type { NodeRef } from '../model/types'
+import { RING_RESTARTING } from '../model/restarting'
+
+/** `down`: nothing listens at its address. `silent`: it may still run. `other-folder`: it runs without the folder. */
+export const ABSENCES = ['down', 'silent', 'other-folder'] as const
+
+/** A node that a restarting ring waits for. */
+export interface MissingNode {
+  readonly node: NodeRef
+  readonly why: (typeof ABSENCES)[number]
+}
+
+/** What `torus-lab gone` needs to reach a node. */
+export interface RestartSetup {
+  readonly bits: number
+  readonly hasToken?: boolean | undefined
+  readonly hasTls?: boolean | undefined
+}
+
+/** Leaves room for a key in the 1 KiB that a text may have on the wire. */
+const MAX_CHARS = 900
+
+/** How to give up the folder of the node at `address`, by way of the node at `at`. */
+function goneAdvice(address: string, at: string, { bits, hasToken, hasTls }: RestartSetup): string {
+  const options = `${bits === MAX_BITS ? '' : ` --bits ${bits}`}${hasTls === true ? ' --tls DIR' : ''}`
+  const needs = [
+    ...(hasToken === true ? ["an admin's token in TORUS_LAB_RING_TOKEN"] : []),
+    ...(hasTls === true ? ["an admin's certificate in DIR"] : [])
+  ]
+  return `run "torus-lab gone ${address} --at ${at}${options}"${needs.length === 0 ? '' : `, with ${needs.join(' and ')}`}`
+}
+
+function listOf(missing: readonly MissingNode[], most: number): string {
+  const listed = missing.slice(0, most).map(({ node }) => node.address)
+  return listed.join(', ') + (missing.length > most ? ` and ${missing.length - most} more` : '')
+}
+
+const REMEDIES: Readonly<Record<MissingNode['why'], (nodes: string) => string>> = {
+  down: (nodes) => `Start ${nodes}.`,
+  silent: (nodes) => `Start, resume or reconnect ${nodes}.`,
+  'other-folder': (nodes) => `Check the --data of ${nodes}, which came back with another folder.`
+}
+
+/** Why the node at `at` serves no request, and what its operator can do. */
+export function restartText(missing: readonly MissingNode[], at: string, setup: RestartSetup): string {
+  const [first] = missing
+  if (first === undefined) return `${RING_RESTARTING}: its nodes are still handing in their records`
+  const textWith = (most: number): string => {
+    const remedies = ABSENCES.flatMap((why) => {
+      const some = missing.filter((one) => one.why === why)
+      return some.length === 0 ? [] : REMEDIES[why](listOf(some, most))
+    })
+    const problem = `${RING_RESTARTING}: it serves nothing until all its data folders are back.`
+    return `${problem} ${remedies.join(' ')} If a folder is lost for good, ${goneAdvice(first.node.address, at, setup)}`
+  }
+  let most = Math.min(missing.length, 32)
+  while (most > 1 && textWith(most).length > MAX_CHARS) most--
+  return textWith(most).slice(0, MAX_CHARS)
+}
+
+/** Says that the next restart would wait for a folder that no node of the running ring has. */
+export function absentText({ address }: NodeRef, at: string, setup: RestartSetup): string {
+  const problem = `The next restart of the ring will wait for the data folder that ${address} had.`
+  return `${problem} Start that node with it. If it is lost for good, ${goneAdvice(address, at, setup)}.`
+}
