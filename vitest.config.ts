@@ -58,7 +58,7 @@ const QUICK_ISOLATED = [
 /** Only `npm run test:full` runs these, because each takes more than a minute. */
 const FULL = [
   'e2e/install/install.test.ts',
-  'e2e/restarts/{three-nodes,five-nodes}.test.ts',
+  'e2e/restarts/{three-nodes,five-nodes,search}.test.ts',
   'e2e/compose/compose.test.ts',
   'e2e/lost-machines/*.test.ts',
   'src/main/cli/test/machines.isolated.test.ts',

@@ -10,6 +10,7 @@ process.env.TORUS_LAB_CHURNS ??= '50'
 process.env.TORUS_LAB_PROGRAM_SEEDS ??= '100'
 process.env.TORUS_LAB_USERS ??= '500'
 process.env.TORUS_LAB_RESTARTS ??= 'all'
+process.env.TORUS_LAB_RESTART_SEEDS ??= '50'
 process.env.TORUS_LAB_DISK_FAULTS ??= '100'
 
 const app = inRoot('out/main/cli.cjs')
