@@ -2,26 +2,42 @@
 import { indentOnInput, indentService, indentUnit } from '@codemirror/language'
 import { EditorState, type Extension } from '@codemirror/state'
 import { Decoration, MatchDecorator, ViewPlugin, type ViewUpdate } from '@codemirror/view'
+import { statementsOf } from './statements'
 
 const SPACES = '    '
 
-/** The parser does not see a block in `if x:` while that has no body and other code follows. */
-const indentAfterColon = indentService.of((context, position) =>
-  context.simulatedBreak === position && /^[^#]*:\s*(#.*)?$/.test(context.lineAt(position, -1).text)
-    ? context.lineIndent(position, -1) + context.unit
-    : undefined
-)
+/**
+ * Enter keeps the indent of the statement's first line, and adds a unit after a colon that ends it. Inside brackets, the
+ * language's own rule applies.
+ */
+const indentOnEnter = indentService.of((context, position) => {
+  if (context.simulatedBreak !== position) return undefined
+  const { doc } = context.state
+  const line = doc.lineAt(position)
+  const last = statementsOf(doc.sliceString(0, position)).at(-1)
+  if (last !== undefined && last.depth > 0) return undefined
+  // Null keeps the indent of the line.
+  if (last === undefined || last.to <= line.from) return null
+  const columns = context.countColumn(last.indent)
+  if (!last.endsWithColon) return columns
+  const [next] = statementsOf(doc.sliceString(line.to))
+  const body = context.countColumn(next?.indent ?? '')
+  return body > columns ? body : columns + context.unit
+})
 
-/** The unit of the cursor's top-level block or, if that has no indented line yet, of the nearest code before it. */
+/** The unit of the last block that begins at or before the cursor's line. */
 function unitAtCursor({ doc, selection }: EditorState): string {
-  const cursor = doc.lineAt(selection.main.head).number
-  const isHeader = /^\S/.test(doc.line(cursor).text)
-  for (let number = Math.min(doc.lines, cursor + Number(isHeader)); number > 0; number--) {
-    const { text } = doc.line(number)
-    // Python ignores the indentation of a comment.
-    if (/^\s+[^\s#]/.test(text) || (number === cursor && /^\s/.test(text))) return text.startsWith('\t') ? '\t' : SPACES
+  const { text, to } = doc.lineAt(selection.main.head)
+  if (text.startsWith('\t')) return '\t'
+  const statements = statementsOf(doc.toString())
+  let unit = SPACES
+  for (const [i, { from, indent }] of statements.entries()) {
+    if (from > to) break
+    const step = statements[i + 1]?.indent.slice(indent.length) ?? ''
+    // A longer step comes from an extra Tab.
+    if (step !== '') unit = step.startsWith('\t') ? '\t' : step.slice(0, SPACES.length)
   }
-  return SPACES
+  return unit === '\t' && text.startsWith(' ') ? SPACES : unit
 }
 
 /** The class is that of CodeMirror's `highlightWhitespace`, which would also mark every space. */
@@ -41,6 +57,6 @@ export const indentation: Extension = [
   EditorState.tabSize.of(SPACES.length),
   indentUnit.compute(['doc', 'selection'], unitAtCursor),
   indentOnInput(),
-  indentAfterColon,
+  indentOnEnter,
   showTabs
 ]
