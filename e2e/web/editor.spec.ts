@@ -72,8 +72,11 @@ test('a finished program runs the live ring, and its download is graded 100', as
   await expect(editor.verdict).not.toContainText('failed')
   await expectClean(win, 'the finished assignment')
   await win.expectIdeal(6)
+  await editor.paste(`${REFERENCE}\n# Edited.\n`)
   await finished.getByRole('button', { name: 'Lost messages' }).click()
   await editor.expectLevel(6, 'failed')
+  await editor.expectLevel(5, 'passed')
+  await expect(page.getByText('5 of 5 levels passed')).toBeVisible()
   const folder = test.info().outputPath('ada')
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, 'node.py'), await editor.download())
@@ -159,6 +162,19 @@ test('an exception that only the live ring meets marks its line', async ({ page,
   await page.getByRole('form', { name: 'Request' }).getByLabel('Key').fill('mine')
   await win.button('Get').click()
   await expect(editor.faultLine).toContainText('assert body["key"]')
+
+  // The node that has crashed stays on the ring for a moment after the next run begins.
+  await editor.paste(REFERENCE)
+  const marks = await page.evaluateHandle(() => {
+    const seen: string[] = []
+    const note = () => seen.push(...[...document.querySelectorAll('.line-fault')].map((line) => line.textContent))
+    new MutationObserver(note).observe(document.body, { subtree: true, childList: true, attributes: true })
+    return seen
+  })
+  await editor.button(/^Run Ctrl|^Run$/).click()
+  await expect(editor.code).toBeFocused()
+  await editor.expectLevel(2, 'passed')
+  expect(await marks.jsonValue()).toEqual([])
 })
 
 test('typing indents, searches and undoes, and triggers no shortcut of the lab', async ({ page, win }) => {

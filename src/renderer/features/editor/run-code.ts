@@ -30,6 +30,8 @@ export const levelOutputs = createStore<ReadonlyMap<number, LevelOutput>>(new Ma
 const SHORT_LEVELS = 2
 
 let runs = 0
+/** The run whose code the live ring has. */
+let liveRun = 0
 
 /** Resolves to null if the lab fails. */
 async function sendEditorRequest<C extends keyof EditorCommands>(
@@ -40,8 +42,8 @@ async function sendEditorRequest<C extends keyof EditorCommands>(
   return answer.ok ? (answer.value as never) : null
 }
 
-/** Plays the levels, and restarts the live ring. */
-export async function runCode(): Promise<void> {
+/** Plays the levels, beginning with `chosen`, and restarts the live ring. */
+export async function runCode(chosen?: number): Promise<void> {
   const mine = ++runs
   const source = codeStore.get()
   keepVersion(source, 'run')
@@ -54,14 +56,16 @@ export async function runCode(): Promise<void> {
   // The lab handles requests in order, so none of these waits for the one before.
   void sendEditorRequest('editor.load', { source })
   void markPortability(() => mine === runs)
-  void runLevels()
+  void runLevels(chosen)
   await sendRequest('lab.reset', { confirm: true }, { isSilent: true })
   await firstLevels()
   if (mine !== runs) return
   await sendEditorRequest('editor.prepare', null)
   const { nodes: count, sampleKeys } = usualRing(windowStore.get())
+  if (mine !== runs) return
+  liveRun = mine
   // If a node fails to start, the verdict says why.
-  if (mine === runs) await sendRequest('lab.start', { count, sampleKeys }, { isSilent: true })
+  await sendRequest('lab.start', { count, sampleKeys }, { isSilent: true })
 }
 
 /** Resolves once the short levels have their verdicts. A live ring that floods itself would delay them several times over. */
@@ -77,9 +81,9 @@ function firstLevels(): Promise<void> {
   })
 }
 
-/** Plays one level, with the edits since the last run. */
+/** Plays one level. After an edit, the other levels' results are outdated too, so they follow it. */
 export async function runOneLevel(level: number): Promise<void> {
-  if (ranCode.get() !== codeStore.get()) void runCode()
+  if (ranCode.get() !== codeStore.get()) return runCode(level)
   chooseLevel(level)
   await runLevel(level)
 }
@@ -132,6 +136,7 @@ function faultSource(): LevelResult | string | undefined {
   const result = levels.results.get(shownLevel(levels)?.level ?? 0)
   const failure = result?.failure
   if (failure != null && (failure.step?.after === null || faultOf(failure, ranCode.get() ?? '') !== null)) return result
+  if (liveRun !== runs) return undefined
   return windowStore.get().live.nodes.find(({ reason }) => reason !== undefined && !reason.includes('another node'))?.id
 }
 

@@ -2,10 +2,11 @@
 import { redo, undo } from '@codemirror/commands'
 import { openSearchPanel } from '@codemirror/search'
 import { BookOpen, Ellipsis, Play } from 'lucide-react'
-import { useLayoutEffect, useRef } from 'react'
+import { type MouseEvent, useLayoutEffect, useRef } from 'react'
 import { TEMPORARY_ADDRESS } from '../../../shared/programs/editor-page'
 import { chooseFile } from '../../actions/file'
 import { Kbd } from '../../ui/kbd'
+import { isTouchScreen } from '../../ui/layout'
 import { MenuButton, MenuItem, MenuLine, MenuTitle } from '../../ui/menu'
 import { useStore } from '../../ui/store'
 import { LevelList, Progress, ShownVerdict } from '../programs/build-panel'
@@ -60,6 +61,12 @@ function toggleTutorial(): void {
   showTutorial(level, name)
 }
 
+function runOnClick({ detail }: MouseEvent): void {
+  // Outside the editor, typed letters are shortcuts. A keyboard on the screen would cover the verdict.
+  if (detail > 0 && !isTouchScreen()) view.focus()
+  void runCode()
+}
+
 function Toolbar() {
   const isManualOpen = useStore(manualStore, (shown) => shown !== null)
   const isReady = useStore(ranCode, (ran) => ran !== null)
@@ -72,7 +79,7 @@ function Toolbar() {
           aria-keyshortcuts={ariaKeys('ctrl+enter')}
           title="Plays the levels, and restarts the live ring with this code"
           disabled={!isReady}
-          onClick={() => void runCode()}
+          onClick={runOnClick}
         >
           <Play size={14} strokeWidth={2} aria-hidden="true" />
           Run <Kbd>{keyLabel('ctrl+enter')}</Kbd>

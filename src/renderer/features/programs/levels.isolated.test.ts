@@ -35,3 +35,10 @@ test('a run begins with the level that failed last, and in order once all have p
 test('if an earlier level fails now, the results are those of a run in order', async () => {
   expect(await run(1, 3)).toEqual(['3 1', '1 failed'])
 })
+
+test('a chosen level goes first, and keeps its result although an earlier level fails', async () => {
+  Object.assign(lab, { failing: [1], played: [] })
+  await runLevels(2)
+  const { results, chosen } = levelsStore.get()
+  expect([lab.played, [...results.keys()], chosen]).toEqual([[2, 1], [2, 1], 2])
+})

@@ -119,16 +119,17 @@ export function shownLevel(levels: Levels): Level | undefined {
 }
 
 /**
- * Plays the required levels in order, up to the first that fails, and then the added ones. The level that failed last
- * goes ahead of them, because the user waits for its verdict. The final results do not depend on that.
+ * Plays the required levels in order, up to the first that fails, and then the added ones. The `chosen` level, or else the
+ * one that failed last, goes ahead of them, because the user waits for its verdict.
  */
-export async function runLevels(): Promise<void> {
+export async function runLevels(chosen?: number): Promise<void> {
   const mine = ++generation
+  if (chosen !== undefined) addLevel(chosen)
   const levels = levelsStore.get()
-  firstLevel = failedLevel(levels) ?? (levels.running === null ? undefined : firstLevel)
-  patch({ results: new Map(), chosen: null })
+  firstLevel = chosen ?? failedLevel(levels) ?? (levels.running === null ? undefined : firstLevel)
+  patch({ results: new Map(), chosen: chosen ?? null })
   const early = firstLevel === undefined ? null : await play(firstLevel, mine)
-  const reached = new Set<number>()
+  const reached = new Set(chosen === undefined ? [] : [chosen])
   for (const { level, bonus } of requiredLevels(levels)) {
     reached.add(level)
     const result = level === early?.level ? early : await play(level, mine)
@@ -147,10 +148,14 @@ export async function runLevels(): Promise<void> {
 /** Plays one level, whatever the results of the earlier ones. */
 export async function runLevel(level: number): Promise<void> {
   const mine = ++generation
-  const levels = levelsStore.get()
-  if (furtherLevels(levels).some((one) => one.level === level)) patch({ added: new Set(levels.added).add(level) })
+  addLevel(level)
   await play(level, mine)
   if (mine === generation) patch({ running: null })
+}
+
+function addLevel(level: number): void {
+  const levels = levelsStore.get()
+  if (furtherLevels(levels).some((one) => one.level === level)) patch({ added: new Set(levels.added).add(level) })
 }
 
 /** Resolves to null if the lab refused, or if newer runs have begun. */
