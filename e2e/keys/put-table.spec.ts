@@ -86,7 +86,8 @@ const OPEN: Record<string, { run: Step; reach: string[] }> = {
       await search(win, KEY)
       await win.clickOn(win.button('Put…'))
     },
-    reach: ['typing', 'Enter', 'Ctrl Enter', 'the bar’s Put', 'a click']
+    // The form opens with the key's value, which is selected.
+    reach: ['typing']
   }
 }
 
@@ -114,13 +115,17 @@ const SET_TTL: Record<string, Step> = {
 }
 const SEND: Record<string, Step> = { ...SUBMIT, 'the options’ Put': click('optionsPut') }
 
-const CASES = Object.keys(BEFORE).flatMap((before) =>
-  Object.entries(OPEN).flatMap(([open, opening]) =>
-    opening.reach.flatMap((reach) =>
-      Object.keys(SET_TTL).flatMap((ttl) => Object.keys(SEND).map((send) => ({ before, open, reach, ttl, send })))
-    )
+const CASES = Object.keys(BEFORE)
+  .flatMap(
+    (before) =>
+      Object.entries(OPEN).flatMap(([open, opening]) =>
+        opening.reach.flatMap((reach) =>
+          Object.keys(SET_TTL).flatMap((ttl) => Object.keys(SEND).map((send) => ({ before, open, reach, ttl, send })))
+        )
+      )
+    // put-form.spec.ts covers the expiry that such a form starts from.
   )
-)
+  .filter(({ before, open }) => before !== 'a stored put' || open !== 'the key’s Put…')
 
 const pairsOf = (one: object): string[] =>
   Object.entries(one).flatMap((a, i, all) => all.slice(i + 1).map((b) => [...a, ...b].join()))

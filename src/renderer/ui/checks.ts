@@ -13,6 +13,13 @@ export function countProblem(text: string, what: string, most: number): string |
   return value > most ? `${what} is over ${count(most)}: ${count(value)}` : null
 }
 
+/** A time in seconds of at most `mostMs`, or empty for none. `label` is that of its field. */
+export function secondsProblem(text: string, label: string, mostMs: number): string | null {
+  if (text.trim() === '') return null
+  if (!(Number(text) > 0)) return `“${label}” is not a number of seconds above 0: ${text}`
+  return Number(text) * 1000 > mostMs ? `“${label}” is over ${count(mostMs / 1000)} s: ${text}` : null
+}
+
 /** Machines × virtual nodes × weight must not exceed `most` nodes. */
 export function machinesProblem(
   { text, virtualNodes, weight }: { text: string; virtualNodes: string; weight: string },

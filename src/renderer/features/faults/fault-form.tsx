@@ -1,4 +1,6 @@
 import type { FormEvent } from 'react'
+import { MAX_FAULT_MS } from '../../../shared/ring/limits'
+import { secondsProblem } from '../../ui/checks'
 import type { FaultEnd, FaultKind } from '../../../shared/model/fault'
 import { Select } from '../../ui/select'
 import { setFaults } from '../../actions/fault'
@@ -112,10 +114,7 @@ function KindFields(props: { kind: FaultKind; typed: Typed; onChange: (changed: 
   )
 }
 
-function timeProblem(text: string): string | null {
-  const value = Number(text)
-  return text.trim() === '' || (Number.isFinite(value) && value > 0) ? null : `Time is not above 0 s: ${text}`
-}
+const timeProblem = (text: string): string | null => secondsProblem(text, 'For', MAX_FAULT_MS)
 
 const endProblem = (of: 'link' | 'node', end: FaultEnd): string | null =>
   of === 'node' && end === null ? 'Choose a node for this fault.' : null

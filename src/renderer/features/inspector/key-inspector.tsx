@@ -45,12 +45,12 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
       <div className="inspector-body head-line">
         <ScrollRegion label="Key">
           <KeyActions name={name} />
+          {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
+          {value === null || hidesValues ? null : <ValueView value={value} />}
           <KeyFacts id={id} row={row} owner={owner} />
           {get === null ? null : <KeyPath get={get} owner={row === null ? undefined : owner} />}
           {history?.copies === undefined ? null : <KeyReplicas id={id} replicas={history.copies} />}
           {history === null || found !== null ? null : <KeyHistory id={id} history={history} owner={owner} />}
-          {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
-          {value === null || hidesValues ? null : <ValueView value={value} />}
         </ScrollRegion>
       </div>
     </>

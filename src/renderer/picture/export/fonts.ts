@@ -1,4 +1,5 @@
 /** Embeds the window's fonts in an SVG file, which cannot load them when it is shown as an image. */
+import { base64Of } from '../../state/text/value'
 
 /** The faces of our own texts, by their first range: Latin and the symbols. The viewer's fonts draw the rest. */
 const OWN_TEXTS = /^U\+(0+-0*FF|2070-207B)\b/i
@@ -59,5 +60,5 @@ async function dataUrl(url: URL): Promise<string> {
   const response = await fetch(url)
   if (!response.ok) throw new Error(`font not found: ${url.href}`)
   const bytes = new Uint8Array(await response.arrayBuffer())
-  return `data:font/woff2;base64,${btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))}`
+  return `data:font/woff2;base64,${base64Of(bytes)}`
 }

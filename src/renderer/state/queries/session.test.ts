@@ -166,8 +166,9 @@ describe('a request', () => {
 
   it.each([
     ['a key over its bound', { key: 'k'.repeat(1025) }, 'Key is over 1.0 KiB: 1.0 KiB'],
-    ['a TTL below 0', { ttl: '-1' }, 'TTL is not a number of seconds above 0: -1'],
-    ['a TTL in words', { ttl: 'soon' }, 'TTL is not a number of seconds above 0: soon'],
+    ['a TTL below 0', { ttl: '-1' }, '“Expires” is not a number of seconds above 0: -1'],
+    ['a TTL of over ten years', { ttl: '999999999' }, '“Expires” is over 315,360,000 s: 999999999'],
+    ['a TTL in words', { ttl: 'soon' }, '“Expires” is not a number of seconds above 0: soon'],
     ['invalid base64', { encoding: 'base64', value: '@' }, 'Value is not base64.'],
     ['a file that is not chosen', { encoding: 'file' }, 'No file is chosen.'],
     ['a value over its bound', { value: 'v'.repeat(1024 * 1024 + 1) }, 'Value is over 1.0 MiB: 1.0 MiB']

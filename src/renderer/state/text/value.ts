@@ -13,6 +13,9 @@ export function bytesOf(value: RawValue): Uint8Array {
   return Uint8Array.from(atob(value.data), (character) => character.charCodeAt(0))
 }
 
+export const base64Of = (bytes: Uint8Array): string =>
+  btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
+
 /** The value as text, or null if it is not valid UTF-8. */
 export function textOf(value: RawValue): string | null {
   if (value.encoding === 'utf8') return value.data
