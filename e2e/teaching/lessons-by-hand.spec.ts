@@ -1,4 +1,5 @@
 /** A student who acts on the ring by hand during a lesson, and the figures of its steps. */
+import { readFileSync } from 'node:fs'
 import type { Locator } from '@playwright/test'
 import { expectClean } from '../window/axe'
 import type { LabWindow } from '../window/lab-window'
@@ -140,4 +141,37 @@ test('a step of a teacher’s lesson that fails twice can be skipped', async ({ 
   await win.button('Skip the step').click()
   await win.button('Continue').click()
   await expect(lesson).toContainText('End of the lesson.')
+})
+
+test('a copy of a built-in lesson has its own results, and two questions with one text their own answers', async ({
+  win,
+  lab
+}) => {
+  const { page } = win
+  const { id, title } = (await lab.call('lesson.list', {})).lessons[0]!
+  const question = { ask: 'Which?', options: ['This', 'That'], answer: 0, why: 'It is.' }
+  const header = { format: 'torus-lab-lesson', version: 1, id, title: 'Mine', about: 'Mine', minutes: 1 }
+  const frames = [{ title: 'Only', text: 'Go on.' }]
+  const buffer = Buffer.from(
+    JSON.stringify({ ...header, ring: { nodes: ['2', '8'] }, frames, check: [question, question] })
+  )
+  await page.keyboard.press('Shift+L')
+  const chosen = page.waitForEvent('filechooser')
+  await win.button('Open a lesson…').click()
+  await (await chosen).setFiles({ name: 'mine.jsonc', mimeType: 'application/json', buffer })
+  await win.button('Begin').click()
+  await win.button('Continue').click()
+  const answers = [page.getByRole('radio', { name: 'This' }).first(), page.getByRole('radio', { name: 'That' }).last()]
+  for (const answer of answers) await answer.click()
+  for (const answer of answers) await expect(answer).toBeChecked()
+  await win.button('Check').click()
+  await page.getByRole('region', { name: 'Lesson: Mine' }).getByRole('button', { name: 'Close', exact: true }).click()
+
+  const panel = page.getByRole('complementary', { name: 'Lessons' })
+  await expect(panel.getByRole('button', { name: `Start: ${title}` })).toBeVisible()
+  const download = page.waitForEvent('download')
+  await panel.getByRole('button', { name: 'Export results' }).click()
+  const csv = readFileSync(await (await download).path(), 'utf8')
+  expect(csv).toContain(`,${id}-copy,Which?,This,This,yes,`)
+  expect(csv).toContain(`,${id}-copy,Which? (2),That,This,no,`)
 })

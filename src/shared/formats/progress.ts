@@ -14,7 +14,7 @@ export interface AnswerRow {
 }
 
 export interface Progress {
-  /** The current learner's name. Empty until it is entered. */
+  /** The current learner's name, as it was typed. Empty until it is entered. */
   learner: string
   rows: readonly AnswerRow[]
   /** Completed lessons, each as the learner and the lesson id joined by a newline. */
@@ -24,11 +24,16 @@ export interface Progress {
 /** A class of thirty doing nine lessons produces about two thousand rows. */
 export const MAX_ROWS = 10_000
 
+/** The name under which a learner's results are stored. A phone's keyboard adds a space after a word. */
+export const storedName = (typed: string): string => typed.trim().replace(/\s+/g, ' ')
+
 /** Reads saved progress, skipping damaged entries. */
 export const progressOf = ({ learner, rows, done }: Fields): Progress => ({
   learner: typeof learner === 'string' ? learner : '',
-  rows: Array.isArray(rows) ? rows.filter(isRow) : [],
-  done: Array.isArray(done) ? done.filter((one) => typeof one === 'string') : []
+  rows: Array.isArray(rows) ? rows.filter(isRow).map((row) => ({ ...row, learner: storedName(row.learner) })) : [],
+  done: Array.isArray(done)
+    ? done.filter((one) => typeof one === 'string').map((one) => one.replace(/^.*/, storedName))
+    : []
 })
 
 function isRow(row: unknown): row is AnswerRow {
@@ -41,7 +46,7 @@ function isRow(row: unknown): row is AnswerRow {
 }
 
 /** The entry of `done` for a learner's lesson. */
-export const doneName = (learner: string, lesson: string): string => `${learner}\n${lesson}`
+export const doneName = (learner: string, lesson: string): string => `${storedName(learner)}\n${lesson}`
 
 const keyOf = ({ learner, lesson, question, answer, at }: AnswerRow): string =>
   JSON.stringify([learner, lesson, question, answer, at])
@@ -59,7 +64,7 @@ function withNames(progress: Progress, nameOf: (row: AnswerRow) => string): Prog
 }
 
 /** Gives the results without a name to the current learner. */
-export const claimUnnamed = (progress: Progress): Progress => withNames(progress, () => progress.learner)
+export const claimUnnamed = (progress: Progress): Progress => withNames(progress, () => storedName(progress.learner))
 
 /** Applies the names that answers have been given in `other`, so that a merge does not keep them twice. */
 function withNamesOf(progress: Progress, other: Progress): Progress {

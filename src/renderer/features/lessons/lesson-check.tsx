@@ -13,7 +13,7 @@ export function LessonCheck({ run }: { run: LessonRun }) {
       {lesson.check.map(({ ask, options, answer, why }, i) => {
         const chosen = check[i] ?? null
         return (
-          <div key={ask} className="lesson-ask" role="group" aria-label={`Question ${i + 1}`}>
+          <div key={i} className="lesson-ask" role="group" aria-label={`Question ${i + 1}`}>
             <p className="strong">{ask}</p>
             <Options
               name={ask}

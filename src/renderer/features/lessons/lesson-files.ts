@@ -1,4 +1,5 @@
 /** Opens lesson files and exports the learners' results. */
+import type { Lesson } from '../../../shared/formats/lesson'
 import { decodeText } from '../../../shared/util/text'
 import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'
@@ -37,12 +38,20 @@ export async function openLessonFile(file: File): Promise<void> {
       throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_LESSON_BYTES})`)
     const answer = await sendRequest('lesson.read', { text: decodeText(new Uint8Array(await file.arrayBuffer())) })
     if (!answer.ok) throw new Error(answer.error.message)
+    const lesson = await withOwnId(answer.value.lesson)
     openSheet(null)
-    startLesson(answer.value.lesson)
+    startLesson(lesson)
   } catch (cause) {
     refused.update(() => ({ name: file.name, errors: messageOf(cause).split('\n') }))
     showAtLeft('lessons')
   }
+}
+
+/** A copy of a built-in lesson must not count as that lesson in the results. */
+async function withOwnId(lesson: Lesson): Promise<Lesson> {
+  const builtIn = await sendRequest('lesson.list', {})
+  if (!builtIn.ok) throw new Error(builtIn.error.message)
+  return builtIn.value.lessons.some(({ id }) => id === lesson.id) ? { ...lesson, id: `${lesson.id}-copy` } : lesson
 }
 
 /** Downloads the answers of all learners in this window as CSV. */

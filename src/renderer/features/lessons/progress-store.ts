@@ -1,7 +1,7 @@
 /** The results of this window's learners, and the name of the current one. */
 import { useMemo } from 'react'
 import { PROGRESS_KEY } from '../../../shared/api/saved-items'
-import { claimUnnamed, mergeProgress, type Progress } from '../../../shared/formats/progress'
+import { claimUnnamed, mergeProgress, type Progress, storedName } from '../../../shared/formats/progress'
 import { onItemsMoved, onSavedByOtherTab, savedItems } from '../../ui/saved-items'
 import { createStore, useStore } from '../../ui/store'
 import { readProgress, saveProgress } from './progress'
@@ -42,7 +42,8 @@ onSavedByOtherTab(PROGRESS_KEY, () =>
 export const setLearner = (learner: string): void => updateProgress((progress) => ({ ...progress, learner }))
 
 /** Begins an edit of the name. Only a first name takes results over; replacing one switches to another learner. */
-export const beginNaming = (): void => store.update((state) => ({ ...state, isNaming: state.progress.learner === '' }))
+export const beginNaming = (): void =>
+  store.update((state) => ({ ...state, isNaming: storedName(state.progress.learner) === '' }))
 
 /** Ends an edit of the name. */
 export function endNaming(): void {

@@ -29,6 +29,14 @@ describe('progress', () => {
     expect(standing(again, 'modulo')).toEqual({ isDone: false, right: 0, of: 0 })
   })
 
+  it('belongs to one learner, whatever spaces surround the name, also in what was saved earlier', () => {
+    const rows = [{ learner: 'Kim ', ...row('one', true) }]
+    const saved = progressOf({ learner: ' Kim', rows, done: ['Kim \nhashing'] })
+    const later = withAnswer(saved, row('two', true))
+    expect(standing({ ...later, learner: 'Kim' }, 'hashing')).toEqual({ isDone: true, right: 2, of: 2 })
+    expect(resultsCsv(later).match(/^Kim,/gm)).toHaveLength(2)
+  })
+
   it('is exported as CSV that a spreadsheet reads as text', () => {
     expect(resultsCsv(withAnswer({ ...NO_PROGRESS, learner: 'Ada' }, row('one', false)))).toBe(
       '\ufefflearner,lesson,question,answer,truth,right,at\nAda,hashing,one,\'=1+1,"b, ""c""",no,2026-01-31T14:25:01.000Z\n'

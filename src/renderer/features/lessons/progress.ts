@@ -7,7 +7,8 @@ import {
   MAX_ROWS,
   mergeProgress,
   type Progress,
-  progressOf
+  progressOf,
+  storedName
 } from '../../../shared/formats/progress'
 import { PROGRESS_KEY } from '../../../shared/api/saved-items'
 import { toCsv } from '../../ui/clipboard'
@@ -26,7 +27,7 @@ export function saveProgress(progress: Progress, storage: Pick<Storage, 'getItem
 
 export const withAnswer = (progress: Progress, row: Omit<AnswerRow, 'learner'>): Progress => ({
   ...progress,
-  rows: [...progress.rows, { learner: progress.learner, ...row }].slice(-MAX_ROWS)
+  rows: [...progress.rows, { learner: storedName(progress.learner), ...row }].slice(-MAX_ROWS)
 })
 
 export const withDone = (progress: Progress, lesson: string): Progress => {
@@ -34,11 +35,17 @@ export const withDone = (progress: Progress, lesson: string): Progress => {
   return progress.done.includes(name) ? progress : { ...progress, done: [...progress.done, name] }
 }
 
-/** The names under which the answers to a lesson's questions are stored, in order. */
-export const questionNames = ({ frames, check }: Lesson): string[] => [
-  ...frames.filter((frame) => frame.ask !== undefined).map(({ title }) => title),
-  ...check.map((question) => question.ask)
-]
+/** The names under which the answers to a lesson's questions are stored, in order. A repeated one is numbered. */
+export function questionNames({ frames, check }: Lesson): string[] {
+  const texts = [
+    ...frames.filter((frame) => frame.ask !== undefined).map(({ title }) => title),
+    ...check.map((question) => question.ask)
+  ]
+  return texts.map((text, i) => {
+    const earlier = texts.slice(0, i).filter((one) => one === text).length
+    return earlier === 0 ? text : `${text} (${earlier + 1})`
+  })
+}
 
 /**
  * The current learner's score in a lesson. The latest answer to each question counts. An answer to a question that is
@@ -49,7 +56,7 @@ export function standing(
   lesson: string,
   questions: readonly string[] = []
 ): { isDone: boolean; right: number; of: number } {
-  const own = rows.filter((row) => row.learner === learner && row.lesson === lesson)
+  const own = rows.filter((row) => row.learner === storedName(learner) && row.lesson === lesson)
   const lastStart = own.findLastIndex(({ question }) => question === questions[0])
   const counted = own.filter(({ question }, i) => i >= lastStart || questions.includes(question))
   const last = new Map(counted.map((row) => [row.question, row.right]))
