@@ -42,7 +42,7 @@ interface OnRing<C extends CommandName> {
  * - `joins`: the same, but it waits only until the ring has a node to join.
  * - `acts`: it ends with the ring, and never waits, because it may be what a stalled refill needs.
  * - `replaces`: it ends the ring, and refills the next one.
- * - `outlives`: it changes no node, key, fault or load.
+ * - `outlives`: it belongs to no ring, so it waits for no refill and does not end with the ring.
  */
 export type CommandTraits<C extends CommandName> = Common &
   (({ role: 'waits' | 'joins' | 'acts' | 'replaces' } & OnRing<C>) | ({ role: 'outlives' } & Partial<OnRing<C>>))
