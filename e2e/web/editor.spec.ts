@@ -196,6 +196,29 @@ test('typing indents, searches and undoes, and triggers no shortcut of the lab',
   expect(await editor.download()).not.toContain('    else:\n        pass\n')
 })
 
+test('the pseudocode of the tutorial can be typed line by line, with Backspace only where a block ends', async ({
+  page
+}) => {
+  const tutorial = readFileSync(join(ROOT, 'docs/learn/build-your-own-chord.md'), 'utf8')
+  const blocks = [...tutorial.matchAll(/^```text\n([^`]*:\n {4}[^`]*)```/gm)].map(([, block]) => block)
+  const lines = blocks
+    .join('')
+    .split('\n')
+    .filter((line) => line !== '')
+  expect(lines.length).toBeGreaterThan(50)
+  const editor = await open(page)
+  await editor.code.press('ControlOrMeta+a')
+  let depth = 0
+  for (const line of lines) {
+    const wanted = line.search(/\S/) / 4
+    for (; depth > wanted; depth--) await page.keyboard.press('Backspace')
+    await page.keyboard.insertText(line.trim())
+    await page.keyboard.press('Enter')
+    depth = wanted + Number(/:\s*(#.*)?$/.test(line))
+  }
+  expect((await editor.download()).trimEnd()).toBe(lines.join('\n'))
+})
+
 test('the code outlasts a reload, and two tabs share it', { tag: '@ci' }, async ({ page, context }) => {
   const first = await open(page)
   await first.paste('# one')
