@@ -1,9 +1,10 @@
 /** resources/compose/compose.yaml: its configuration, and the commands of every service but Grafana. */
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { missingNamespaces } from '../harness/netns'
-import { stopProgram } from '../harness/process'
+import { ROOT, stopProgram } from '../harness/process'
 import { composeServices, Stack } from './stack'
 
 const has = (program: string): boolean => spawnSync(program, ['--version']).status === 0
@@ -77,6 +78,22 @@ it.runIf(isRequested)('runs a ring that is shared, scraped and survives restarts
   await expectRing(3)
 
   for (const service of [dashboard, ...nodes.reverse()]) await stopProgram(service)
-  expect((await up()).link).toBe(link)
+  const again = await up()
+  expect(again.link).toBe(link)
+  await expectRing(3)
+
+  await stopProgram(again.dashboard)
+  for (const signal of ['SIGSTOP', 'SIGKILL'] as const) for (const { child } of again.nodes) child.kill(signal)
+  await Promise.all(again.nodes.map(({ ended }) => ended))
+  stack.loseVolume('node-3')
+  await stack.start('secrets').ended
+  const waiting = await startNode('node-1')
+  for (const name of NODES.slice(1)) await startNode(name)
+  await waiting.prints(/Check the --data of node-3/)
+  const manual = readFileSync(join(ROOT, 'docs/run/compose.md'), 'utf8')
+  const [, gone = ''] = /^docker compose exec node-1 sh -c '(.*torus-lab gone.*)'$/m.exec(manual) ?? []
+  expect(await stack.start('node-1', ['sh', '-c', `${gone} --confirm`]).ended).toBe(0)
+  await waiting.prints(/Press Ctrl\+C/)
+  await stack.start('dashboard').prints(/The ring of \S+ has/)
   await expectRing(3)
 })

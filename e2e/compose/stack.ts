@@ -80,6 +80,10 @@ export class Stack {
     return (await this.start(name, ['sh', '-c', script]).ended) === 0
   }
 
+  loseVolume(name: string): void {
+    rmSync(this.#volume(name), { recursive: true })
+  }
+
   secret(name: string): string {
     return readFileSync(join(this.#volume(`${name}-secret`), 'secret'), 'utf8')
   }

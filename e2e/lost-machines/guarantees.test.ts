@@ -20,7 +20,7 @@ describe.runIf(CAN_RUN)('how to check', TEST_OPTIONS, () => {
   })
 
   test.each(['is behind a firewall that rejects', 'is declared gone', 'gets a twin'])(
-    'a running node %s: status neither lists its address nor calls it silent',
+    'a running node %s: status has no row for it, and does not call it silent',
     async (how) => {
       const { machines, ring, operator, nodes } = await ringOf(4)
       const reject = 'eth0 meta l4proto tcp reject with tcp reset'
@@ -35,27 +35,35 @@ describe.runIf(CAN_RUN)('how to check', TEST_OPTIONS, () => {
         await lab.untilListed({ id: idOf(3) })
         await lab.call('node.declareGone', { node: idOf(3), confirm: true })
       }
-      await operator.expectStatus(AT, 0, /^(?![^]*(?:node-3|silent))/)
+      await operator.expectStatus(AT, 0, /^(?![^]*(?:node-3\S+ {2}|silent))/)
       expect(nodes[3]?.child.exitCode).toBeNull()
     }
   )
 
   test.each([
-    ['with its folder, status warns', true, 1, /^1 node · .* may be apart from its ring\n/],
+    ['with its folder, it waits', true, 1, /^ring is restarting[^]*Start, resume or reconnect node-1\S+, node-2/],
     ['without a folder, status only lists too few nodes', false, 0, /^1 node · each names the next as its successor\n/]
   ])('the first node restarts while it is cut off: %s', async (_, hasFolder, code, pattern) => {
     const { machines, ring, operator } = await ringOf(3, hasFolder)
     await machines.switchOff('m0')
-    await ring.startNode(0, { hasFolder }).prints(/begins a ring/)
+    await ring.startNode(0, { hasFolder }).prints(hasFolder ? /The ring is restarting/ : /begins a ring/)
     const status = await operator.run(['status', '--at', AT], 'm0')
     expect(status).toEqual({ code, out: expect.stringMatching(pattern) })
   })
 
-  test('a whole ring restarted, and a node is not back yet: status warns', async () => {
+  test('the folder of a lost machine is declared gone: every node logs it', async () => {
     const { machines, ring, operator } = await ringOf(3)
     await machines.killTogether(['m0', 'm1', 'm2'])
-    for (const i of [0, 1]) await ring.startNode(i).prints(/Press Ctrl\+C/)
-    const [, missing] = await operator.expectStatus(AT, 1, /^2 nodes[^]*started without its former peers \((.*?)\)/)
-    expect(missing).toBe(addressOf(2))
+    machines.cutOff('m2')
+    const nodes = [0, 1].map((i) => ring.startNode(i))
+    const [, command = ''] = await operator.expectStatus(
+      AT,
+      1,
+      /reconnect node-2\S+ If .* run "torus-lab (gone [^"]+)"/
+    )
+    await nodes[1]?.prints(/The ring is restarting/)
+    expect(await operator.run([...command.split(' '), '--confirm'])).toMatchObject({ code: 0 })
+    await operator.expectReadable(AT)
+    for (const node of nodes) await node.prints(/data folder of node-2\S+ was declared gone/)
   })
 })

@@ -176,7 +176,6 @@ export class NodeTarget implements Target {
       wrong.length === 0 ? 'each names the next as its successor' : `${wrong.length} with a wrong successor`,
       ...(unanswered > 0 ? [`${unanswered} named by others ${unanswered === 1 ? 'does' : 'do'} not answer`] : []),
       ...(unlisted > 0 ? [`${unlisted} still silent`] : []),
-      ...(absent.length > 0 ? [`${plural(absent.length, 'data folder')} absent`] : []),
       ...(warned > 0 ? [`${warned} may be apart from ${warned === 1 ? 'its' : 'their'} ring`] : []),
       ...(closed > 0 ? [`${closed} of them ${closed === 1 ? 'refuses' : 'refuse'} to answer`] : []),
       ...(torusNodes > 0
