@@ -63,10 +63,10 @@ export class Member {
     return this.#running?.output() ?? ''
   }
 
-  /** Runs its command, and resolves when it is on a ring or waits for one. Rejects with its output if it exits. */
+  /** Runs its command, and resolves when it serves, or waits for other nodes. Rejects with its output if it exits. */
   async start(args = this.args): Promise<void> {
     this.#running = startProgram(process.execPath, [CLI, 'node', ...args])
-    await this.#running.prints(/Press Ctrl\+C|The ring is restarting/)
+    await this.#running.prints(/Press Ctrl\+C|The ring is restarting|not served until/)
   }
 
   async stop(signal: Signal): Promise<void> {
