@@ -112,7 +112,9 @@ class Operator {
     this.up.delete(member)
     this.#suspended.delete(member)
     await member.stop(signal)
-    this.#hasChanged = !member.log.includes('Handed over') || member.log.includes('on disk')
+    const hasLeft = member.log.includes('Handed over') && !member.log.includes('on disk')
+    // A suspended node misses the leave, and finds a dead member in its views when it resumes.
+    this.#hasChanged = !hasLeft || this.#suspended.size > 0
   }
 
   /** Like a power cut: no node sees another die. */
