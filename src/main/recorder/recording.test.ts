@@ -27,7 +27,7 @@ function batch(n: number, log: RpcLog): { batch: Batch; calls: RpcColumns | unde
   const event = { ...(n % 2 === 0 ? answered : call('route')), ...traced, seq: 2 * n, atMs: n * 100 }
   const user = {
     type: 'user' as const,
-    action: 'x',
+    action: 'key.put',
     text: `act ${n}`,
     nodes: [],
     seq: 2 * n - 1,

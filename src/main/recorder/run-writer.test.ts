@@ -16,7 +16,7 @@ const EMPTY = { seq: 0, atMs: 0, nodes: [], transfers: [], tasks: [], keys: 0, d
 /** Batch `n`, with incompressible text. */
 const batch = (n: number): Batch => ({
   ...{ kind: 'batch', firstSeq: n, lastSeq: n, atMs: n * 100, nodes: [], removedNodes: [], transfers: [], tasks: [] },
-  events: [{ type: 'user', action: 'x', text: noise(n), nodes: [], seq: n, atMs: n * 100 }],
+  events: [{ type: 'user', action: 'key.put', text: noise(n), nodes: [], seq: n, atMs: n * 100 }],
   ...{ droppedPulses: 0, rpcs: 0, keys: n }
 })
 const noise = (n: number): string => Array.from({ length: 40 }, (_, i) => Math.sin(n * 100 + i).toString(36)).join('')

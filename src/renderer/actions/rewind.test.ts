@@ -10,7 +10,7 @@ import type { WindowState } from '../state/window/window-state'
 
 const event = (seq: number, atMs: number): Recorded<LabEvent> => ({
   type: 'user',
-  action: 'x',
+  action: 'key.put',
   text: `act ${seq}`,
   nodes: [],
   seq,

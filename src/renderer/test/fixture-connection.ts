@@ -239,7 +239,7 @@ export class FixtureConnection implements LabConnection {
       const nodes: string[] = []
       for (let i = 0; i < count; i++) nodes.push((await this.#start({ id: ids[i] })).id)
       for (let i = 1; i <= sampleKeys; i++) await this.#insert(`user:${String(i).padStart(4, '0')}`, '{}', null)
-      this.emit([{ type: 'user', action: 'start', text: `start ${count}`, nodes }])
+      this.emit([{ type: 'user', action: 'lab.start', text: `start ${count}`, nodes }])
       return { nodes }
     },
     'lab.reset': ({ aside = false }) => {
@@ -255,7 +255,7 @@ export class FixtureConnection implements LabConnection {
     'node.add': async (position) => {
       const node = await this.#start(position)
       this.emit([
-        { type: 'user', action: 'add', text: 'add 1', nodes: [node.id] },
+        { type: 'user', action: 'node.add', text: 'add 1', nodes: [node.id] },
         { ...this.#change(node, 'running') }
       ])
       return { node: this.ring.view(node.id) }
@@ -263,7 +263,7 @@ export class FixtureConnection implements LabConnection {
     'node.addMany': async ({ count }) => {
       const nodes: string[] = []
       for (let i = 0; i < count; i++) nodes.push((await this.#start({})).id)
-      this.emit([{ type: 'user', action: 'add', text: `add ${count}`, nodes }])
+      this.emit([{ type: 'user', action: 'node.addMany', text: `add ${count}`, nodes }])
       return { nodes }
     },
     'node.crash': ({ node, confirm = false }) => this.#stop(node, 'crashed', confirm),
@@ -393,7 +393,7 @@ export class FixtureConnection implements LabConnection {
     this.emit([
       {
         type: 'user',
-        action: state === 'crashed' ? 'crash' : 'leave',
+        action: state === 'crashed' ? 'node.crash' : 'node.leave',
         text: `${state} ${node.id.slice(0, 4)}`,
         nodes: [node.id]
       },

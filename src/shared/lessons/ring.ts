@@ -7,24 +7,20 @@ import type { Lesson, LessonAct, LessonFrame } from '../formats/lesson'
 import type { Recorded } from '../model/events'
 import { type Guess, judge, type Verdict } from './answers'
 import { call, LessonError, type LessonIo, type Measured, newCourse, runActs, startLessonRing } from './run'
-
-type UserEvent = Extract<Recorded, { type: 'user' }>
+import { isActionOn, isDrop, type UserEvent } from '../model/user-actions'
 
 /** The ring no longer fits the step, which must be set up again. */
 export class RingChanged extends LessonError {
   override name = 'RingChanged'
 }
 
-const READS = ['key.get', 'key.lookup', 'losses.acknowledge']
-/** Each step resets the clock, so these matter only while the lesson keeps it paused. */
-const CLOCK_ACTIONS = ['clock.set', 'clock.step']
 const CLOCK_RAN = 'the ring no longer fits this step: its clock ran'
 /** The most that `record.tape` returns. */
 const EVENTS = 5000
 
 /** Whether an event reports a command that can change the ring. */
-export const isCommandEvent = (event: Recorded): event is UserEvent =>
-  event.type === 'user' && !READS.includes(event.action)
+export const isCommandEvent = (event: Recorded): event is Recorded<UserEvent> =>
+  event.type === 'user' && !isActionOn(event, 'nothing')
 
 export class LessonRing {
   readonly #lesson: Lesson
@@ -123,16 +119,18 @@ export class LessonRing {
     if (own >= 0) this.#sent.splice(own, 1)
     else if (flight !== null && this.#flight === 'waiting' && this.#interrupts(event, acts))
       this.#flight = 'interrupted'
-    else if (isPaused || !CLOCK_ACTIONS.includes(event.action))
+    // Each step resets the clock, so a change of it matters only while the lesson keeps it paused.
+    else if (isPaused || !isActionOn(event, 'clock'))
       this.#change ??= new RingChanged(`the ring no longer fits this step after “${event.text}”`)
   }
 
   /** While a join is paused, the student may drop its message or crash a node in the step's place. */
-  #interrupts({ action, text, nodes: [node] }: UserEvent, acts: readonly LessonAct[]): boolean {
+  #interrupts(event: UserEvent, acts: readonly LessonAct[]): boolean {
+    const [node] = event.nodes
     return acts.some((act) =>
       act.do === 'drop'
-        ? action === 'clock.decide' && text.startsWith('drop') && node === this.#course.newest
-        : act.do === 'crash' && action === 'node.crash' && node?.startsWith(act.node) === true
+        ? isDrop(event) && node === this.#course.newest
+        : act.do === 'crash' && event.action === 'node.crash' && node?.startsWith(act.node) === true
     )
   }
 

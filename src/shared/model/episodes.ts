@@ -5,6 +5,7 @@
 import type { LabEvent, Recorded } from './events'
 import type { Id } from '../ring/ids'
 import { plural } from '../util/words'
+import { isActionOn } from './user-actions'
 
 type StateChange = Recorded<Extract<LabEvent, { type: 'node-state' }>>
 export type EpisodeKind = 'join' | 'crash' | 'leave' | 'hang' | 'resume'
@@ -33,7 +34,6 @@ export interface Episode {
 /** Changes of one kind that follow each other within this time are one episode. */
 export const TOGETHER_MS = 2000
 const MAX_EPISODES = 2000
-const ADDING_ACTIONS = ['node.add', 'node.addMany', 'node.restart']
 
 const PAST: Readonly<Record<EpisodeKind, string>> = {
   join: 'joined',
@@ -48,11 +48,10 @@ export const episodeTitle = (kind: EpisodeKind, who: number | string): string =>
   `${typeof who === 'number' ? plural(who, 'node') : who} ${PAST[kind]}`
 
 /** Whether the event replaces the ring. */
-export const isReset = (event: Recorded): boolean =>
-  event.type === 'user' && ['lab.reset', 'lab.reopen', 'snapshot.restore', 'fork.restore'].includes(event.action)
+export const isReset = (event: Recorded): boolean => isActionOn(event, 'whole-ring')
 
 /** Whether the user adds or restarts nodes with this event. */
-export const isAdding = (event: Recorded): boolean => event.type === 'user' && ADDING_ACTIONS.includes(event.action)
+export const isAdding = (event: Recorded): boolean => isActionOn(event, 'new-nodes')
 
 /** The membership change that a change of state begins, if any. */
 export function kindOf({ before, after }: StateChange): EpisodeKind | null {

@@ -19,6 +19,7 @@ import type {
   TransferView
 } from './types'
 import type { EventFields } from './services/words'
+import type { UserEvent } from './user-actions'
 
 /** The events that a node emits. */
 export type NodeEvent =
@@ -126,7 +127,7 @@ export type LabEvent =
   | NodeEvent
   /** A user request ended. */
   | { type: 'lookup'; lookup: LookupView }
-  | { type: 'user'; action: string; text: string; nodes: Id[] }
+  | UserEvent
   /** `nodes`: the nodes that the summary is about; `cause`: the event that first reported the change, if any. */
   | {
       type: 'health-changed'

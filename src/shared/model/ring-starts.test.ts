@@ -2,8 +2,9 @@ import { expect, test } from 'vitest'
 import type { LabEvent, Recorded } from './events'
 import { eventsOfNewestRing } from './ring-starts'
 import type { NodeState } from './types'
+import type { UserAction } from './user-actions'
 
-const user = (action: string): LabEvent => ({ type: 'user', action, text: '', nodes: [] })
+const user = (action: UserAction): LabEvent => ({ type: 'user', action, text: '', nodes: [] })
 const node = (after: NodeState): LabEvent => ({ type: 'node-state', node: '10', address: '', before: null, after })
 
 /** The index of the first event of the newest ring. */
@@ -11,7 +12,7 @@ function startOf(...events: LabEvent[]): number | undefined {
   return eventsOfNewestRing(events.map((event, i): Recorded => ({ ...event, seq: i, atMs: i })))[0]?.seq
 }
 
-test.each(['lab.reset', 'lab.reopen', 'snapshot.restore'])('%s begins a ring', (action) => {
+test.each(['lab.reset', 'lab.reopen', 'snapshot.restore'] as const)('%s begins a ring', (action) => {
   expect(startOf(user('lab.reset'), node('running'), node('left'), user(action), node('running'))).toBe(3)
 })
 

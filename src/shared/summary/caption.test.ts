@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { summaryCaption } from './caption'
 import type { Recorded } from '../model/events'
 import { NO_SUMMARIES, type Summaries, summariesAfter } from './fold'
+import type { UserAction } from '../model/user-actions'
 
 /** Events from rings of eight real nodes with 50 keys, with one replica and with three. Ids are cut to 8 digits. */
 const RECORDED = readFileSync(new URL('test/events.recorded.jsonl', import.meta.url), 'utf8')
@@ -98,7 +99,7 @@ test('a bulk insert says where the keys are, and a reset clears the captions', (
 })
 
 test('while a ring returns from disk, only a node that the user adds or that fails has a caption', () => {
-  const user = (action: string, seq: number): Recorded => ({
+  const user = (action: UserAction, seq: number): Recorded => ({
     type: 'user',
     action,
     text: '',

@@ -4,11 +4,12 @@ import { narrationCaption } from '../narration/caption'
 import { narrationScene, requestOf } from './close-ups'
 import type { Phase, Script } from './script'
 import type { Call, EventOf } from './types'
+import { isDrop } from '../model/user-actions'
 
 /** The steps of all dropped messages. */
 export function dropPhases(script: Script): Phase[] {
   return script
-    .all('user', ({ action, text }) => action === 'clock.decide' && text.startsWith('drop'))
+    .all('user', isDrop)
     .flatMap((drop) => phasesOf(script, drop))
 }
 

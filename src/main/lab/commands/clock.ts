@@ -22,8 +22,9 @@ export function clockCommands(lab: LabContext): Commands<'clock'> {
         throw new LabFailure('not-found', `message is not in flight: ${flight}`)
       const { method, isAnswer, from, to } = message
       const text = `${decision} ${isAnswer ? `the reply to ${method}` : method} from ${nodeLabel(from)} to ${nodeLabel(to)}`
-      model.emit({ type: 'user', action: 'clock.decide', text, nodes: [from, to] })
-      if (decision === 'drop') lab.slowMotion.onDrop(message)
+      const isDrop = decision === 'drop'
+      model.emit({ type: 'user', action: 'clock.decide', text, nodes: [from, to], isDrop })
+      if (isDrop) lab.slowMotion.onDrop(message)
       return {}
     },
     'clock.step': () =>

@@ -10,13 +10,14 @@ import { LabFailure } from '../../host/protocol/failure'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { findNode } from '../node-lookup'
+import type { UserAction } from '../../../shared/model/user-actions'
 
 export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'held' | 'break'> {
   const { model } = lab
   const idOf = (text: string): string => findNode(model.nodes, text).id
 
   /** Sets faults whose nodes are named as the user typed them. Changes nothing if it throws. */
-  const set = (action: string, faults: readonly Fault[], order: Omit<FaultRequest, 'faults'>) => {
+  const set = (action: UserAction, faults: readonly Fault[], order: Omit<FaultRequest, 'faults'>) => {
     const { when } = order
     const ready: FaultRequest = {
       ...order,

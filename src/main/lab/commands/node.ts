@@ -31,7 +31,7 @@ export function nodeCommands(
 ): Omit<Commands<'node'>, 'node.bulk' | 'node.stake' | 'node.forget' | 'node.forgetAll' | 'node.order'> {
   const { model } = lab
   const find = (text: string): NodeView => findNode(model.nodes, text)
-  const act = <T>(verb: string, node: NodeView, work: () => Promise<T>): Promise<T> =>
+  const act = <T>(verb: 'crash' | 'leave' | 'hang' | 'resume' | 'declareGone', node: NodeView, work: () => Promise<T>): Promise<T> =>
     lab.act(`node.${verb}`, `${verb} ${nodeLabel(node.id)}`, [node.id], work)
 
   return {

@@ -3,16 +3,10 @@ import type { ForkAct } from '../../../shared/api/fork'
 import type { Recorded } from '../../../shared/model/events'
 import { DEAD_STATES, type NodeState } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
+import { meaningOf } from '../../../shared/model/user-actions'
 
-/** The commands and faults that act on all their nodes at once. Nodes leave one after another. */
-const SIMULTANEOUS: Readonly<Record<string, ForkAct['do']>> = {
-  'node.crash': 'crash',
-  'node.hang': 'hang',
-  'node.resume': 'resume',
-  'node.restart': 'join',
-  crash: 'crash',
-  hang: 'hang'
-}
+/** The faults that act on all their nodes at once. */
+const SIMULTANEOUS: Readonly<Record<string, ForkAct['do']>> = { crash: 'crash', hang: 'hang' }
 
 /**
  * The actions after event `afterSeq`, in order, with times relative to `fromMs`. A batch arrives shortly after its
@@ -25,7 +19,7 @@ export function actsIn(events: readonly Recorded[], afterSeq: number, fromMs: nu
   const commands = new Map<Id, { do: ForkAct['do']; afterMs?: number }>()
   for (const event of events) {
     if (event.type === 'user' || (event.type === 'fault' && event.phase === 'began')) {
-      const what = SIMULTANEOUS[event.type === 'user' ? event.action : event.kind]
+      const what = event.type === 'user' ? meaningOf(event.action).atOnce : SIMULTANEOUS[event.kind]
       const command = what && { do: what }
       if (command !== undefined) for (const node of event.nodes) commands.set(node, command)
     }

@@ -3,6 +3,7 @@ import { isForkable } from '../../../shared/api/fork'
 import type { Recorded } from '../../../shared/model/events'
 import type { Fault, FaultView } from '../../../shared/model/fault'
 import type { LabState } from '../../../shared/model/types'
+import { isActionOn } from '../../../shared/model/user-actions'
 
 /** A recorded fault, which is on from `fromMs` to `toMs` after the moment. Null is before the moment, or never. */
 export interface ForkFault extends Pick<FaultView, 'what' | 'flap'> {
@@ -32,7 +33,7 @@ export function faultsIn(state: LabState, events: readonly Recorded[], views: re
   for (const view of state.faults) if (view.state === 'on') begin(view, null)
   for (const event of events) {
     if (event.seq <= state.seq) continue
-    if (event.type === 'user' && event.action === 'clock.decide') omitted.add('messages dropped or delivered by hand')
+    if (isActionOn(event, 'flight')) omitted.add('messages dropped or delivered by hand')
     if (event.type === 'clock-changed' && (event.paused || event.rate !== 1))
       omitted.add('paused or slowed maintenance')
     if (event.type !== 'fault' || event.phase === 'set') continue

@@ -15,6 +15,7 @@ import { afterDeparture, afterDrop, afterTimeout, type Calls, NO_CALLS, type Tra
 import type { Facts } from './facts'
 import { placementAt, type History, historyAfter, narrationOfLoss, withOverlap, withTotals } from './history'
 import type { KeyQuery } from './list-keys'
+import { isActionOn } from '../../../shared/model/user-actions'
 
 /** The narration at one beat. Beats are numbered, since two of them can be equal. */
 export interface Moment {
@@ -171,7 +172,7 @@ export function movedTo(narrator: Narrator, beat: Beat): Narrator {
 function afterEvent(before: Narrator, event: Recorded): Narrator {
   const world = worldAfter(before.world, event)
   const history = before.history && historyAfter(before.history, event)
-  const isAction = event.type === 'user' && !event.action.startsWith('clock.')
+  const isAction = event.type === 'user' && !isActionOn(event, 'clock', 'flight')
   const narrator = { ...before, world, seq: event.seq, history, hasUserActed: before.hasUserActed || isAction }
   const topic = topicOf(event, before.world.sides, narrator)
   if (topic !== undefined && !continues(narrator, topic)) return begun(narrator, topic, event, before.world.sides)

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
 import type { Recorded } from '../../../shared/model/events'
 import { ALL_DONE, afterEvents, isDone, THINGS } from './callouts'
+import type { UserAction } from '../../../shared/model/user-actions'
 
-const user = (action: string): Recorded => ({ type: 'user', action, text: '', nodes: [], seq: 1, atMs: 0 })
+const user = (action: UserAction): Recorded => ({ type: 'user', action, text: '', nodes: [], seq: 1, atMs: 0 })
 
 const get = { type: 'lookup', lookup: { op: 'get' }, seq: 2, atMs: 0 } as Recorded
 

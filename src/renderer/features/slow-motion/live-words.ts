@@ -10,6 +10,7 @@ import { isLive } from '../../../shared/narration/ring-state'
 import { hasEntries, type ShownFlight } from '../../state/stage/flights'
 import type { RouteStep } from '../../state/stage/route-steps'
 import type { LabView } from '../../state/model/lab-view'
+import { isDrop } from '../../../shared/model/user-actions'
 
 export interface LiveWords {
   readonly caption: NarrationCaption
@@ -90,7 +91,7 @@ function stepOf({ message, isMain, isLost }: ShownFlight, lab: LabView): string 
 /** Outside a narration, a dropped message leaves nothing to watch until its call times out. */
 function dropState({ events, traffic, clock }: LabView): string | null {
   const last = events.findLast(({ type }) => type === 'user' || type === 'lookup')
-  if (last?.type !== 'user' || last.action !== 'clock.decide' || !last.text.startsWith('drop')) return null
+  if (last === undefined || !isDrop(last)) return null
   const hasTimedOut = traffic.some((event) => event.seq > last.seq && event.type === 'rpc' && event.error === 'timeout')
   if (hasTimedOut || last.atMs < (clock.slow?.sinceMs ?? Infinity)) return null
   return 'The message is lost. The caller cannot know that, and waits until its call times out.'

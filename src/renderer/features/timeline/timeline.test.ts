@@ -17,7 +17,7 @@ import {
 
 let seq = 0
 const at = (atMs: number, event: LabEvent): Recorded => ({ ...event, seq: ++seq, atMs })
-const user = (atMs: number, text: string): Recorded => at(atMs, { type: 'user', action: 'x', text, nodes: [] })
+const user = (atMs: number, text: string): Recorded => at(atMs, { type: 'user', action: 'key.put', text, nodes: [] })
 const health = (atMs: number, level: 'ideal' | 'healing' | 'lost'): Recorded =>
   at(atMs, { type: 'health-changed', level, sentence: '', broken: [] })
 const state = (

@@ -57,7 +57,7 @@ describe('a quiet batch', () => {
     ['a lookup', recorded([rpc('route')])],
     ['a call that failed', recorded([rpc('ping', false)])],
     ['a round that changed something', recorded([round(true)])],
-    ['a person', recorded([{ type: 'user', action: 'x', text: 'x', nodes: [] }])],
+    ['a person', recorded([{ type: 'user', action: 'key.put', text: 'x', nodes: [] }])],
     ['another sentence', recorded([], { health: { ...view.health, sentence: 'Healing 0.1 s' } })],
     ['another state of a node', recorded([], { nodes: [{ ...view.nodes[0]!, state: 'crashed' }] })],
     ['a changed key count', recorded([], { nodes: [{ ...view.nodes[0]!, keys: 999 }] })],

@@ -4,6 +4,7 @@ import { pictureLookup } from '../../picture/test/pictured'
 import { nodeView } from '../../test/node-view'
 import { afterActions, afterRingChange, afterViewChange } from './scene'
 import { initialWindow, type WindowState } from '../window/window-state'
+import type { UserAction } from '../../../shared/model/user-actions'
 
 const lookup = { ...pictureLookup(), atMs: 100 }
 const FAILED: WindowState = {
@@ -14,7 +15,7 @@ const FAILED: WindowState = {
 }
 const CLEARED = { shownLookup: null, outcome: { state: 'idle' } }
 
-const user = (action: string, atMs: number): Recorded => ({
+const user = (action: UserAction, atMs: number): Recorded => ({
   type: 'user',
   action,
   text: '',
@@ -23,7 +24,7 @@ const user = (action: string, atMs: number): Recorded => ({
   atMs
 })
 
-test.each(['node.add', 'node.crash', 'lab.reset', 'fault.set', 'fault.clear', 'snapshot.restore', 'scenario.run'])(
+test.each(['node.add', 'node.crash', 'lab.reset', 'fault.set', 'fault.clear', 'snapshot.restore', 'scenario.run'] as const)(
   '%s removes the path, the panel and the error of an earlier request, not of a later one',
   (action) => {
     expect(afterActions(FAILED, [user(action, 200)])).toMatchObject({ ...CLEARED, selection: null })

@@ -6,9 +6,7 @@ import { isPast, windowStore } from '../window/lab'
 import { shownNarration } from './slow-motion'
 import { subscribeTraffic } from '../queries/traffic'
 import type { Pinned, WindowState } from '../window/window-state'
-
-/** Actions that change the ring, after which an earlier path or error no longer describes it. */
-const NEW_SCENE = /^(node\.(?!order)|fault\.|latency\.|lab\.|ring\.|scenario\.|snapshot\.)/
+import { isActionOn } from '../../../shared/model/user-actions'
 
 const withoutPath = (state: WindowState): WindowState =>
   state.shownLookup === null ? state : { ...state, shownLookup: null }
@@ -25,7 +23,7 @@ export const hidePath = (): void => windowStore.update(withoutPath)
 
 /** The state without the path, the panel and the error that these live events outdate. */
 export function afterActions(state: WindowState, events: readonly Recorded[]): WindowState {
-  const action = events.findLast((event) => event.type === 'user' && NEW_SCENE.test(event.action))
+  const action = events.findLast((event) => isActionOn(event, 'new-nodes', 'ring', 'whole-ring'))
   if (action === undefined) return state
   const { shownLookup, selection, outcome } = state
   // A reply can overtake the events of an earlier action, so compare when they happened, not when they arrived.

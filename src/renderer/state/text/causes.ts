@@ -4,6 +4,7 @@
  */
 import type { Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
+import { isActionOn } from '../../../shared/model/user-actions'
 
 /** Maps an event's sequence number to that of its cause. Events with no known cause are omitted. */
 export function causesOf(log: readonly Recorded[]): ReadonlyMap<number, number> {
@@ -40,7 +41,7 @@ class Reader {
   readonly #pointers = new Map<Id, number>()
   readonly #transfers = new Map<string, number>()
   readonly #gains = new Map<Id, number>()
-  #lastUser: Recorded<{ type: 'user'; action: string; text: string; nodes: Id[] }> | undefined
+  #lastUser: Recorded | undefined
   #lastState: number | undefined
 
   take(event: Recorded): void {
@@ -94,9 +95,9 @@ class Reader {
       case 'invariant-restored':
         return event.cause ?? undefined
       case 'keys-put':
-        return this.#lastUser?.action.startsWith('key') === true ? this.#lastUser.seq : undefined
+        return this.#lastUser && isActionOn(this.#lastUser, 'keys') ? this.#lastUser.seq : undefined
       case 'clock-changed':
-        return this.#lastUser?.action.startsWith('clock') === true ? this.#lastUser.seq : undefined
+        return this.#lastUser && isActionOn(this.#lastUser, 'clock', 'flight') ? this.#lastUser.seq : undefined
       case 'error':
         return newest(...event.nodes.map((id) => this.#users.get(id)))
       default:

@@ -4,6 +4,7 @@ import type { CloseUp } from '../../../../shared/narration/close-up-types'
 import { plainName } from '../../../../shared/narration/names'
 import { type Id, inArc, keyLabel, nodeLabel } from '../../../../shared/ring/ids'
 import { holds, type Key, type Range, sameSet, type Truth } from './truth'
+import { isDrop } from '../../../../shared/model/user-actions'
 
 /** What a caption refers to without naming it. */
 export interface Context extends Range {
@@ -124,7 +125,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const isUnreachable = (id: Id) => !isLive(id) || sideOf(id) !== sideOf(actor)
   const lostCall = (from: Id, to: Id | null) => sent(from, to, ({ isLost }) => isLost === true)
   const dropped = (nodes: Id[]) =>
-    truth.had('user', (e) => e.text.startsWith('drop') && nodes.every((id) => e.nodes.includes(id)))
+    truth.had('user', (e) => isDrop(e) && nodes.every((id) => e.nodes.includes(id)))
   const timedOut = (from: Id, to: Id | null) =>
     truth.had('rpc', (e) => e.from === from && e.to === (to ?? e.to) && e.error === 'timeout')
   const changed = (node: Id, causes: string[]) =>
