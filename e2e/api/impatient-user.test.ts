@@ -6,6 +6,8 @@ import { afterAll, expect, test } from 'vitest'
 import {
   generateRun,
   generateRunAfterCrashes,
+  generateRunOfRounds,
+  generateRunToNoNode,
   generateRunWithDisks,
   playRun,
   type Run,
@@ -13,6 +15,7 @@ import {
 } from '../../src/main/lab/test/oracle/user'
 import type { Watcher } from '../../src/main/lab/test/oracle/watcher'
 import { NO_SUMMARIES, summariesAfter } from '../../src/shared/summary/fold'
+import { watchPicture } from './drawn-range'
 import { watchPanels } from './panel-models'
 import { watchRequests } from './request-captions'
 
@@ -33,6 +36,7 @@ const totals = { frames: 0, briefFrames: 0, replays: 0, briefReplays: 0, unjudge
 function watchWindow(watcher: Watcher): void {
   watchRequests(watcher)
   watchPanels(watcher)
+  watchPicture(watcher)
 }
 
 afterAll(() => {
@@ -58,6 +62,14 @@ test.each([...SEEDS.slice(0, Math.ceil(RUNS / 2)), 3_587_030, 3_587_069])(
 
 test.each(SEEDS.slice(0, Math.ceil(RUNS / 2)))('the window stays true with restarts from disk, seed %i', (seed) =>
   expectTrue(generateRunWithDisks(seed))
+)
+
+test.each(SEEDS.slice(0, Math.ceil(RUNS / 9)))('the window stays true while crashed nodes fade, seed %i', (seed) =>
+  expectTrue(generateRunOfRounds(seed))
+)
+
+test.each(SEEDS.slice(0, Math.ceil(RUNS / 2)))('the window stays true down to no node, seed %i', (seed) =>
+  expectTrue(generateRunToNoNode(seed))
 )
 
 // Generated users seldom crash a node before it has a range.

@@ -6,6 +6,7 @@ import { ownerOfKey, roleOfCopy } from '../../src/renderer/state/model/ownership
 import { withoutReplacedClaims } from '../../src/shared/model/claims'
 import { closeUpOf } from '../../src/shared/narration/close-up'
 import { type Id, inArc, nodeLabel } from '../../src/shared/ring/ids'
+import { stateSummary } from '../../src/renderer/state/text/node-status'
 
 /** Folds each batch as the window does, and adds what its panels would get wrong to the watcher's errors. */
 export function watchPanels({ lab, present, errors }: Watcher): void {
@@ -14,7 +15,7 @@ export function watchPanels({ lab, present, errors }: Watcher): void {
     view = applyUpdate(view, update, 0).view
     if (update.kind !== 'batch' || errors.size > 0) return
     const found = (view.followed ?? []).flatMap(({ id }) => ownerErrors(view, id, present))
-    if (update.nodes.length > 0) found.push(...countErrors(view, present))
+    if (update.nodes.length > 0) found.push(...countErrors(view, present), ...leaveErrors(view, present))
     for (const error of found) errors.add(`${error} | panels at ${Math.round(update.atMs)} ms`)
   })
 }
@@ -42,6 +43,16 @@ function ownerErrors(view: LabView, keyId: Id, truth: Truth): string[] {
       return listed === role ? [] : `${nodeLabel(node)} is listed as "${listed}", but drawn as "${role}"`
     })
   ]
+}
+
+/** A node's panel must not say that it handed over keys that were lost when it left. */
+function leaveErrors({ nodes }: LabView, truth: Truth): string[] {
+  return nodes.flatMap((node) => {
+    const words = node.state === 'left' ? stateSummary(node, undefined, [], 0) : ''
+    const hasLost = () =>
+      truth.had('keys-lost', (e) => e.node === node.id && e.cause !== 'hung' && e.atMs > node.startedAtMs)
+    return words.includes('handed over') && hasLost() ? `${nodeLabel(node.id)}: ${words}` : []
+  })
 }
 
 function countErrors({ nodes, keys, settings }: LabView, truth: Truth): string[] {

@@ -37,12 +37,17 @@ export function narrationSpace(frame: RingFrame): Space {
 export const hidesRing = (frame: RingFrame): boolean =>
   placeOf(frame) === 'over' && frame.zoom === 1 && frame.radius <= narrationSpace(frame).halfHeight
 
-/** Marks the narration's range on the ring, and hides what would cross the close-up. */
-export function narrationBackdrop({ frame, byId, model }: PlacedRing, narration: Narration, space: Space): Shape[] {
-  const { centre, radius } = frame
+/** The turns between which the narration's range is marked on the ring. */
+export function rangeArc({ byId }: PlacedRing, narration: Narration): { from: number; to: number } {
   const [from = 0, to = 0] = [narration.start, narration.subject].map((id) => byId.get(id)?.turn)
-  const arc = { from: from - 0.006, to: from + Math.min(0.98, clockwise(from, to)) + 0.006 }
-  const range = filled(sectorPath(centre, radius - 11, radius - 2, arc), 'move', 0.25)
+  return { from: from - 0.006, to: from + Math.min(0.98, clockwise(from, to)) + 0.006 }
+}
+
+/** Marks the narration's range on the ring, and hides what would cross the close-up. */
+export function narrationBackdrop(ring: PlacedRing, narration: Narration, space: Space): Shape[] {
+  const { frame, model } = ring
+  const { centre, radius } = frame
+  const range = filled(sectorPath(centre, radius - 11, radius - 2, rangeArc(ring, narration)), 'move', 0.25)
   const place = placeOf(frame)
   if (hidesRing(frame)) return [{ tag: 'rect', fill: 'bg', attrs: { width: frame.width, height: frame.height } }]
   if (place === 'inside') return model.sides.length > 0 ? [circle(centre, radius - 12, { fill: 'bg' }), range] : [range]

@@ -8,13 +8,17 @@ import { loadStore } from '../../../store/disk-store'
 import type { Timers } from '../../../util/timers'
 import { VirtualLab, type VirtualLabOptions } from '../../virtual-lab'
 
+/** A real store takes long enough to open for the host to send a batch meanwhile. */
+const OPEN_MS = 120
+
 /** The part of a data folder that the nodes of one ring use: the real store, on simulated disks. */
 function simulatedFolder(timers: Timers): DataFolder {
   const disks = new Map<Id, SimDisk>()
   const folder: Partial<DataFolder> = {
     session: null,
     has: (node) => disks.has(node),
-    storeOf: (node) => {
+    storeOf: async (node) => {
+      await new Promise<void>((resolve) => timers.deadline(OPEN_MS, resolve))
       const disk = disks.get(node) ?? new SimDisk(new SimRandom(node))
       disks.set(node, disk)
       const onError = (text: string) => {

@@ -124,8 +124,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const isDead = is('crashed', 'left', 'failed')
   const isUnreachable = (id: Id) => !isLive(id) || sideOf(id) !== sideOf(actor)
   const lostCall = (from: Id, to: Id | null) => sent(from, to, ({ isLost }) => isLost === true)
-  const dropped = (nodes: Id[]) =>
-    truth.had('user', (e) => isDrop(e) && nodes.every((id) => e.nodes.includes(id)))
+  const dropped = (nodes: Id[]) => truth.had('user', (e) => isDrop(e) && nodes.every((id) => e.nodes.includes(id)))
   const timedOut = (from: Id, to: Id | null) =>
     truth.had('rpc', (e) => e.from === from && e.to === (to ?? e.to) && e.error === 'timeout')
   const changed = (node: Id, causes: string[]) =>
@@ -186,8 +185,9 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
       /^\w+ stays until its copies of other ranges are replaced too\.$/,
       () => is('leaving')(a) && truth.views.some(({ end }) => truth.membersAt(end).indexOf(a) > 0)
     ],
+    [/^No other node can take its keys\.$/, () => truth.live.every((id) => id === actor)],
     [/^It first hands over its copy of/, () => hasAll(actor) && members.indexOf(actor) > 0],
-    [/^It first hands over/, () => hasAll(actor) && owner === actor],
+    [/^It first hands over/, () => hasAll(actor) && owner === actor && truth.live.length > 1],
     [
       /^\w+ answers again\.$/,
       () => isLive(a) && truth.all('node-state', (e) => e.node === a).at(-1)?.before === 'hung'
@@ -379,7 +379,19 @@ export function rangeErrors({ columns, range }: CloseUp, context: Range, truth: 
   const [, votes, of] = /^(\d) of (\d)/.exec(range.agreement ?? '') ?? []
   if (votes !== undefined && (range.tone === 'ok') !== 2 * Number(votes) > Number(of))
     errors.push(`wrong colour: ${range.agreement}`)
-  return errors
+  return errors.length > 0 || range.keys.isLost ? errors : titleErrors(range.keys, columns, truth)
+}
+
+/** The title's last number counts the keys of the range that it names, which may be more than the close-up follows. */
+function titleErrors(
+  { title, arc }: { title: string; arc: string },
+  columns: CloseUp['columns'],
+  truth: Truth
+): string[] {
+  const preferred = columns.map(({ node }) => node)
+  const [start, subject] = truth.read(arc.slice(1, -1), preferred).named
+  const stated = Number(/(\d+) keys?/.exec(title)?.[1] ?? 0)
+  return start && subject && truth.stored({ start, subject }).length !== stated ? [`wrong range: ${title} ${arc}`] : []
 }
 
 /** What is false in the pointers of a close-up. */

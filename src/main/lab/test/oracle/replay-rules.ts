@@ -1,6 +1,6 @@
 /** The rules that the replay of an action must meet. Its sentences about the keys follow the rules of a narration. */
 import type { Recorded } from '../../../../shared/model/events'
-import { type Id, inArc } from '../../../../shared/ring/ids'
+import { between, clockwiseFrom, type Id, inArc } from '../../../../shared/ring/ids'
 import { WalkthroughReader } from '../../../../shared/walkthrough/reader'
 import { subjectAt, subjectsIn } from '../../../../shared/walkthrough/subjects'
 import type { Step, Subject, Walkthrough } from '../../../../shared/walkthrough/types'
@@ -8,7 +8,7 @@ import { ok } from '../testing'
 import { stepErrors } from '../walkthrough-oracle'
 import { type Context, isTrueOfRange, isWholeOrPart, means, rangeErrors } from './narration-rules'
 import { requestErrors } from './request-rules'
-import { holds, statementsOf, type Truth } from './truth'
+import { holds, statementsOf, type Range, type Truth } from './truth'
 import type { Watcher } from './watcher'
 
 /** A replay ends after 0.7 s without a change, which slow motion stretches. */
@@ -90,9 +90,9 @@ function contextsOf(step: Step, { steps }: Walkthrough, subject: Subject, truth:
     // By the summary, a range that began at a crashed node may reach back to the live node before it.
     const hasGrown = step.id === 'summary' && arcOf(step).length === 0 && truth.is('crashed')(start)
     const before = truth.live.filter((id) => id < start).at(-1) ?? truth.live.at(-1) ?? start
-    return (hasGrown ? [start, before] : [start]).map((from) => ({
-      start: from,
-      subject: end,
+    const ranges = (hasGrown ? [start, before] : [start]).flatMap((from) => partsOf(from, end, truth))
+    return ranges.map((range) => ({
+      ...range,
       actor,
       columns: columnsOf(step),
       isFast: false,
@@ -100,6 +100,14 @@ function contextsOf(step: Step, { steps }: Walkthrough, subject: Subject, truth:
       causeSeq: subject.seq
     }))
   })
+}
+
+/** A close-up names the whole range of a node, even if it follows a part that has a view of its own. */
+function partsOf(start: Id, end: Id, { views }: Truth): Range[] {
+  const inner = new Set(views.map((view) => view.end).filter((id) => between(start, id, end)))
+  const ends = [...[...inner].sort(clockwiseFrom(start)), end]
+  const parts = ends.map((subject, i) => ({ start: ends[i - 1] ?? start, subject }))
+  return inner.size === 0 ? parts : [{ start, subject: end }, ...parts]
 }
 
 interface Scope {
@@ -224,8 +232,9 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
     [/^It owns \d+ keys?\.$/, () => truth.isCount(n, truth.ownedAtChange.get(actor))],
     [
       /^Unlike a node that crashes, it hands over its range first, and then tells its neighbours\.$/,
-      () => is('leaving')(actor)
+      () => is('leaving')(actor) && truth.live.length > 1
     ],
+    [/^It is the last node, so no other can take its keys\.$/, () => truth.live.every((id) => id === actor)],
     [
       /^\w+ has no keys in .* to copy to \w+\.$/,
       () => moved((e) => e.from === a && e.to === b).some(({ total }) => total === 0)

@@ -35,6 +35,10 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
       [/^\d+ keys? out of reach$/, () => n <= lostKeys && [...truth.nodes.keys()].some(is('hung'))],
       [/^all copies crashed$|^\d+ crashed$/, () => truth.had('keys-lost', ({ cause }) => cause === 'crashed')],
       [
+        /^their node left without handing them over$|^\d+ left with their node$/,
+        () => truth.had('keys-lost', ({ cause }) => cause === 'left')
+      ],
+      [
         /^\d+ dropped$/,
         () => n <= truth.all('keys-lost', (e) => e.cause === 'dropped').reduce((sum, e) => sum + e.keys, 0)
       ],
@@ -80,7 +84,15 @@ export function summaryErrors(caption: string, summary: Summary, truth: Truth): 
   const expanded = caption.replace(/(\w+)( (?:noticed|gave up) [^,]*?) and took over/, '$1$2, and $1 took over')
   const clauses = expanded.split(/\.(?: |$)|; |, (?:and|but) /).filter((clause) => clause !== '')
   if (summary.kind === 'request') return clauses.filter((clause) => !isTrueOfRequest(clause, summary.lookup, truth))
-  return clauses.filter((clause) => !isTrueOfChange(clause, summary, truth))
+  const errors = clauses.filter((clause) => !isTrueOfChange(clause, summary, truth))
+  return isOutdated(summary, truth) ? [...errors, 'a node has started since'] : errors
+}
+
+/** Whether the caption is still about nodes that stopped, although a node has started since and is running. */
+function isOutdated(summary: Summary, truth: Truth): boolean {
+  if (summary.kind !== 'crashed' && summary.kind !== 'leaving') return false
+  const last = truth.all('node-state', ({ seq }) => seq === truth.actions.at(-1)).at(-1)
+  return last?.after === 'starting' && truth.is('running')(last.node)
 }
 
 /** A request's caption reports its reply, so only what it says about the ring can be false. */
@@ -115,6 +127,7 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
   const some = (fits: (id: Id) => boolean) => (named.length > 0 ? named.every(fits) : actors.filter(fits).length === n)
   const became = (state: string, before?: string) => (id: Id) =>
     truth.had('node-state', (e) => e.node === id && e.after === state && e.before === (before ?? e.before))
+  const isFirst = became('running', 'starting')
   /** A hang does not end a join. */
   const wasJoining = (id: Id) =>
     /starting|joining/.test(
@@ -152,6 +165,12 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     truth
       .all('transfer', (e) => e.to === actor && e.phase === 'committed' && e.brings === 'ownership')
       .reduce((sum, e) => sum + e.total, 0)
+  /** A node that started after another had left got nothing from it. */
+  const wasThere = (id: Id) => {
+    const [left] = truth.all('node-state', (e) => e.node === actor && e.after === 'left' && e.seq > summary.seq)
+    const [first] = truth.all('node-state', (e) => e.node === id && e.before === null)
+    return left === undefined || first === undefined || first.seq < left.seq
+  }
   const noticed = (id: Id) => truth.had('peer-dead', (e) => e.node === id && e.peer === actor && e.seq > summary.seq)
   return holds(clause, [
     [/ crashed$/, () => some(became('crashed'))],
@@ -160,7 +179,8 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     [/ (is|are) leaving$/, () => some(is('leaving'))],
     [/ left$/, () => some(became('left'))],
     [/ (is|are) joining$/, () => some(is('joining'))],
-    [/ joined$/, () => some(became('running', 'joining'))],
+    [/ joined$/, () => some((id) => became('running', 'joining')(id) || (named.length === 0 && isFirst(id)))],
+    [/ started the ring again$/, () => isFirst(a)],
     [/ could not join$/, () => some((id) => !is('running', 'joining')(id))],
     [/ stays$| could not leave$/, () => some(became('running', 'leaving'))],
     [/^It could not hand over all its keys$/, () => became('running', 'leaving')(actor)],
@@ -180,18 +200,19 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     ],
     [
       /^\w+ took over its range( meanwhile)?$|^It handed its range to /,
-      () => hasOwned(a, actor) && hasOwned(actor, actor)
+      () => hasOwned(a, actor) && hasOwned(actor, actor) && (!clause.startsWith('It handed') || wasThere(a))
     ],
     [/^\w+ took over its (\d+ keys|key)$/, () => hasOwned(a, actor) && hadKeys(actor)],
     [
       /^It handed its (\d+ keys|key) to /,
       () =>
         hasOwned(a, actor) &&
+        wasThere(a) &&
         hadKeys(actor) &&
         n <= [...truth.keys.values()].filter(({ id }) => hasOwned(actor, id) && hasOwned(a, id)).length
     ],
-    [/^It hands over its range first$/, () => is('leaving')(actor)],
-    [/^It hands over its (\d+ keys|key) first$/, () => hadKeys(actor)],
+    [/^It hands over its range first$/, () => is('leaving')(actor) && truth.live.length > 1],
+    [/^It hands over its (\d+ keys|key) first$/, () => hadKeys(actor) && truth.live.length > 1],
     [
       /^\d+ keys? (is|are|was|were) lost: no other node ha[sd] (it|them)$/,
       () => n >= lostWith(false) && n <= truth.lostWritesSince(0)

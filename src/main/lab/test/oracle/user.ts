@@ -17,7 +17,14 @@ const OTHERS = ['put', 'get', 'delete', 'ttl', 'other key', 'esc'] as const
 const UNDO = { crash: 'restart', leave: 'restart', hang: 'resume', partition: 'heal' } as const
 
 export interface Action {
-  readonly kind: 'crash many' | (typeof CHANGES)[number] | (typeof OTHERS)[number] | (typeof UNDO)[keyof typeof UNDO]
+  /** The kinds that end in `any` also stop the last node, and confirm that. */
+  readonly kind:
+    | 'crash many'
+    | 'crash any'
+    | 'leave any'
+    | (typeof CHANGES)[number]
+    | (typeof OTHERS)[number]
+    | (typeof UNDO)[keyof typeof UNDO]
   /** The time since the previous action. */
   readonly afterMs: number
   /** Which of the eligible nodes it acts on, counted clockwise from the followed key. 0 is the key's owner. */
@@ -93,6 +100,29 @@ export function generateRunWithDisks(seed: number): Run {
   return { ...run, hasDisks: true, actions: [...kinds.map(action), ...run.actions.slice(0, random.pick([0, 1, 2]))] }
 }
 
+/** Steps 2 and 3 of the README, three times and without skipping. The first crashed node fades meanwhile. */
+export function generateRunOfRounds(seed: number): Run {
+  const random = new SimRandom(`${seed}/rounds`)
+  const round = (): Action[] =>
+    (['add', 'crash'] as const).map((kind) => ({ kind, afterMs: random.pick([30_000, 35_000, 65_000]), node: 0 }))
+  const ring = { seed, machines: random.pick([8, 16]), virtualNodes: 1, replicas: 3, keys: random.pick([60, 200]) }
+  const actions = [...round(), ...round(), ...round()]
+  return { ...ring, followsKey: true, slowMotion: 'actions', hasDisks: seed % 2 === 0, actions }
+}
+
+/** A run in which the ring shrinks to one node and to none, and then gets nodes again. */
+export function generateRunToNoNode(seed: number): Run {
+  const random = new SimRandom(`${seed}/last`)
+  const machines = random.pick([1, 1, 2, 3])
+  const kinds: Action['kind'][] = [
+    ...Array.from({ length: machines }, () => random.pick(['crash any', 'leave any'] as const)),
+    random.pick(['add', 'restart'] as const),
+    ...random.pick([[], [random.pick(['add', 'restart', 'get', 'put', 'leave any'] as const)]])
+  ]
+  const actions = kinds.map((kind) => ({ kind, afterMs: random.pick([8000, 30_000, 65_000]), node: 0 }))
+  return { ...generateRun(seed), machines, virtualNodes: 1, hasDisks: seed % 2 === 0, actions }
+}
+
 const KEY = 'watermelon'
 const VALUE = { encoding: 'utf8', data: 'green' } as const
 /** How long the user watches after the last action, at most, and then at normal speed. */
@@ -142,6 +172,11 @@ class User {
       case 'crash many': {
         const nodes = live.filter((_, i) => (i + this.#run.seed) % 5 < 3)
         return this.#send('node.bulk', { act: 'crash', nodes, confirm: true })
+      }
+      case 'crash any':
+      case 'leave any': {
+        const [node] = this.#nodes('running')
+        return node && this.#send(kind === 'crash any' ? 'node.crash' : 'node.leave', { node, confirm: true })
       }
       case 'leave':
       case 'hang':
@@ -199,6 +234,7 @@ export async function playRun(run: Run, extend?: Extension): Promise<Outcome> {
     if (run.followsKey) await user.act({ kind: 'put', afterMs: 0, node: 0 })
     for (const action of run.actions) {
       await lab.time.pass(action.afterMs)
+      watcher.beforeAction()
       await user.act(action)
     }
     await lab.time.pass(500)

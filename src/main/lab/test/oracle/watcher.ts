@@ -17,6 +17,7 @@ import { ok } from '../testing'
 import { arrowErrors, type Context, isTrueOfRange, lossErrors, rangeErrors } from './narration-rules'
 import { statusErrors, summaryErrors } from './summary-rules'
 import { isPublishedEarly, statementsOf, Truth } from './truth'
+import { isSettled } from '../../../../shared/model/settled'
 
 /** What the window showed from `atMs` on. `roles` has a word for each column. */
 export interface Frame {
@@ -51,6 +52,8 @@ export class Watcher {
   /** Those of a window that has just opened, and of one that knows each owner because it saw the ring start. */
   #summaries: Summaries[]
   #slow: SlowView | undefined
+  /** How many actions had happened when the user last acted on a ring at rest. */
+  #actionsAtRest: number | undefined
 
   private constructor(lab: VirtualLab, state: LabState, rows: readonly KeyRow[]) {
     this.lab = lab
@@ -108,6 +111,15 @@ export class Watcher {
     )
     const stills = changes.map(({ atMs, isMoving }, i) => (isMoving ? 0 : (changes[i + 1]?.atMs ?? toMs) - atMs))
     return { seconds: (toMs - fromMs) / 1000, stillSeconds: Math.max(...stills) / 1000 }
+  }
+
+  /** Notes whether the next action has the ring to itself, and must then be explained in full. */
+  beforeAction(): void {
+    const { present, lab } = this
+    const isWhole = present.cuts.size === 0 && ![...present.nodes.keys()].some(present.is('hung'))
+    const isAtRest =
+      isWhole && present.live.length > 0 && this.#slow === undefined && isSettled(lab.model.state(), 'all')
+    if (isAtRest) this.#actionsAtRest = present.actions.length
   }
 
   async until(isDone: () => boolean): Promise<void> {
@@ -194,6 +206,8 @@ export class Watcher {
       const errors = errorsNow()
       if (errors.length <= fewest.length) fewest = errors
     }
+    if (narration.isOverlapping === true && this.present.actions.length - 1 === this.#actionsAtRest)
+      fewest = [...fewest, 'a single action is told as overlapping ones']
     this.#report(fewest, `frame at ${Math.round(atMs)} ms: ${caption} [${roles}]`)
   }
 }
