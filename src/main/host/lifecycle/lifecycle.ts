@@ -281,13 +281,15 @@ export class Lifecycle {
       unlock ??= await queues.begin(ref.id)
       const entry = new NodeEntry(ref, server.port, this.#deps.atMs(), this.#deps.platform.random)
       entry.machine = machine
-      this.#insert(entry)
+      // The lab learns of the node with its event, once its store is open. Until then, the ring still counts as at rest.
+      this.#deps.nodeTable.insert(entry)
       const folder: StartingNode['folder'] = { isNew: false, errors: [] }
       await this.#install(queues, entry, server, folder).catch((cause: unknown) => {
         if (this.#deps.nodeTable.find(entry.id) === entry) this.#remove(entry)
         if (folder.isNew) this.#deps.factory.data?.discard(entry.id)
         throw cause
       })
+      this.#deps.reporter.inserted(entry)
       return { entry, unlock, folder }
     } catch (cause) {
       server?.crash()
