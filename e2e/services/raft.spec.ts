@@ -42,6 +42,21 @@ test(
   }
 )
 
+test('the caption says that two of five members cannot elect a leader', { tag: '@ci' }, async ({ win, lab }) => {
+  await win.chooseFromMenu('View', 'Raft group')
+  await win.button('Form a Raft group of 5').click()
+  await expect(win.inspector).toContainText('A majority is 3 of 5')
+  let leader = ''
+  for (const summary of [/leads term 1/, /leads term \d+; 1 member down/, /leads term \d+; 2 members down/]) {
+    await expect(win.inspector).toContainText(summary)
+    leader = short(leaderOf((await lab.call('lab.state', {})).nodes) ?? '')
+    await win.button('Stop the leader').click()
+  }
+  await expect(win.page.getByTestId('caption')).toContainText(
+    `${leader} crashed. 2 of 5 members cannot elect a leader.`
+  )
+})
+
 test('the window asks before the group loses its majority', async ({ win, lab }, info) => {
   const [a = '', b = '', c = ''] = RING_8.ids
   await win.chooseFromMenu('View', 'Raft group')

@@ -43,6 +43,15 @@ test('the leader comes first, and each member has a role and a lag', () => {
   ])
 })
 
+test.each([
+  [999, 8],
+  [1000, 6],
+  [10_000, 4]
+])('a log that ends at entry %i shows %i entries, so that their numbers stay apart', (last, shown) => {
+  const { indexes } = groupFigure([node('aaaa', [1], { last })]) as GroupFigure
+  expect(indexes).toEqual(Array.from({ length: shown }, (_, i) => last - shown + 1 + i))
+})
+
 test('the log of a crashed member stays visible, but its term and role do not count', () => {
   const crashed = {
     ...node('eeee', [1, 1, 2, 3], { role: 'leader', term: 9, commit: 3 }),

@@ -6,8 +6,9 @@ import type { RaftEntryView, RaftView } from '../../../shared/model/services/raf
 import { plural } from '../../../shared/util/words'
 import { firstMember } from '../../../shared/model/services/raft-members'
 
-/** How many log entries fit in the panel. */
-const SHOWN = 8
+/** How many log entries fit in the panel, and how many digits of their indexes. */
+const MAX_ENTRIES = 8
+const MAX_DIGITS = 24
 
 export interface GroupMember {
   readonly id: Id
@@ -50,7 +51,8 @@ export function groupFigure(nodes: readonly NodeView[], among = nodes): GroupFig
   const first = members.find(isFirst) ?? null
   const ours = members.flatMap(({ log }) => log ?? [])
   const last = Math.max(...ours.map((one) => one.last))
-  const from = Math.max(1, last - SHOWN + 1)
+  const shown = Math.min(MAX_ENTRIES, Math.floor(MAX_DIGITS / String(last).length))
+  const from = Math.max(1, last - shown + 1)
   return {
     members: [...members].sort((a, b) => Number(isFirst(b)) - Number(isFirst(a))),
     majority: majorityOf(members.filter((one) => !one.isLearner).length),

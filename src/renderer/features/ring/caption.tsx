@@ -10,7 +10,7 @@ import { WithTerms } from '../../ui/term'
 import { useWaitedMs } from '../../state/window/use-now'
 import { MomentLink } from '../../widgets/moment-link'
 import { readOnlyReason, useLab, useWindow } from '../../state/window/lab'
-import { useLatestSummary } from '../../state/stage/summaries'
+import { useLatestSummary, useLeaderlessCaption } from '../../state/stage/summaries'
 import { excerptOf } from '../../state/text/value'
 import { type ShownRequest, showsOptions, type WindowState } from '../../state/window/window-state'
 import { seconds } from '../../state/text/format'
@@ -130,7 +130,8 @@ function ReopenButton({ hasLabel }: { hasLabel: boolean }) {
 function useCaption(latest: ReturnType<typeof useLatestSummary>): SummaryCaption | null {
   const event = useLab(({ settings, events }) => (settings.program === true ? events.findLast(hasCaption) : undefined))
   const outcome = useWindow((state) => state.outcome)
-  if (!useIsProgram()) return latest === null ? null : withValue(latest.caption, latest.summary, outcome)
+  const leaderless = useLeaderlessCaption(latest?.summary)
+  if (!useIsProgram()) return leaderless ?? (latest && withValue(latest.caption, latest.summary, outcome))
   const isPartition = latest?.summary.kind === 'split' && latest.caption.seq > (event?.seq ?? 0)
   return isPartition ? { ...latest.caption, follows: '' } : event === undefined ? null : programCaption(event)
 }

@@ -11,8 +11,9 @@ import {
 } from '../../../shared/summary/fold'
 import { useIsRaftView } from '../window/use-raft-view'
 import { pacer } from '../window/user-activity'
-import { shownLab, useWindow, windowStore } from '../window/lab'
+import { shownLab, useLab, useWindow, windowStore } from '../window/lab'
 import { createStore, type IsEqual, useStore } from '../../ui/store'
+import { leaderlessCaption } from '../../../shared/summary/leaderless'
 
 interface SummaryState {
   /** Identifies the ring and the moment. */
@@ -51,6 +52,14 @@ export function useSummaryFact<T>(select: (summary: Summary | undefined) => T, i
 export function useLatestSummary(): { summary: Summary; caption: SummaryCaption } | null {
   const summary = useSummaryFact((newest) => newest)
   return useMemo(() => (summary === undefined ? null : { summary, caption: summaryCaption(summary) }), [summary])
+}
+
+/** In Raft's view, the caption of a group without a leader. It replaces that of `newest`. */
+export function useLeaderlessCaption(newest: Summary | undefined): SummaryCaption | null {
+  const isRaft = useIsRaftView()
+  const all = useStore(store, ({ summaries }) => (isRaft ? summaries.all : null))
+  const nodes = useLab((lab) => (isRaft ? lab.nodes : null))
+  return useMemo(() => all && nodes && leaderlessCaption(all, newest, nodes), [all, newest, nodes])
 }
 
 /** Hides the current caption until something happens or its summary continues. */
