@@ -4,6 +4,7 @@ import { summaryCaption } from './caption'
 import type { Recorded } from '../model/events'
 import { NO_SUMMARIES, type Summaries, summariesAfter } from './fold'
 import type { UserAction } from '../model/user-actions'
+import { subjectAt } from '../walkthrough/subjects'
 
 /** Events from rings of eight real nodes with 50 keys, with one replica and with three. Ids are cut to 8 digits. */
 const RECORDED = readFileSync(new URL('test/events.recorded.jsonl', import.meta.url), 'utf8')
@@ -118,6 +119,18 @@ test('while a ring returns from disk, only a node that the user adds or that fai
   expect(captionAfter(added, reopening)).toBe('bbbb joined.')
   const ideal: Recorded = { type: 'health-changed', level: 'ideal', sentence: '', broken: [], seq: 3, atMs: 3000 }
   expect(captionAfter([ideal, ...joins('cccc', 4)], reopening)).toBe('cccc joined.')
+})
+
+test('a node that starts an empty ring again has a caption, but no replay', () => {
+  const events = [
+    state('aaaa', 'running', 'leaving', 1),
+    state('aaaa', 'leaving', 'left', 2),
+    state('bbbb', 'crashed', 'starting', 3),
+    state('bbbb', 'starting', 'running', 4)
+  ]
+  expect(captionAfter(events)).toBe('bbbb started the ring again.')
+  expect(subjectAt(events, 4)).toBeNull()
+  expect(captionAfter(events.slice(2))).toBe('')
 })
 
 test('nodes that join at once share a caption, and a hung node has one until it resumes', () => {

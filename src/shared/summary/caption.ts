@@ -84,7 +84,7 @@ function namesOf(some: readonly { node: Id }[]): string {
   return [names.slice(0, -1).join(', '), names.at(-1)].filter((part) => part !== '').join(' and ')
 }
 
-function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
+function join({ node, state, reason, ranges, recovered, isFirst }: Newcomer): Words {
   const name = nodeLabel(node)
   const owned = ranges.filter(({ isOwned, isPending }) => isOwned && (state === 'joining' || !isPending))
   const givers = [...new Set(owned.map(({ from }) => from))]
@@ -98,7 +98,7 @@ function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
     const why = total === 0 ? '' : `${arrived} arrived from ${from}.`
     return { what: `${name} is joining.`, why, follows: '', nodes }
   }
-  const what = `${name} joined.`
+  const what = `${name} ${isFirst ? 'started the ring again' : 'joined'}.`
   const replicas = sum(ranges.map((range) => (range.isOwned ? 0 : range.total)))
   const follows = replicas === 0 ? '' : `It also keeps copies of ${plural(replicas, 'key')} that other nodes own.`
   if (recovered > 0) return { what, why: `It brought back ${plural(recovered, 'lost key')}.`, follows, nodes }

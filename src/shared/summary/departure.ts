@@ -55,7 +55,9 @@ export function afterEvent(before: Departure, event: Recorded): Departure {
   switch (event.type) {
     case 'node-state': {
       const continuesJoin = isJoining(event.before) && (event.after === 'joining' || event.after === 'running')
-      const next = one.newOwner === null || one.isOwnerFinal || continuesJoin ? one : { ...one, isOwnerFinal: true }
+      // A node that starts after this one has left gets nothing from it.
+      const isFinal = one.newOwner === null ? one.end === 'left' && event.after === 'starting' : !continuesJoin
+      const next = isFinal && !one.isOwnerFinal ? { ...one, isOwnerFinal: true } : one
       return event.node === node && one.end === null
         ? { ...next, end: endOf(event.after), endedAtMs: nodeMsOf(event) }
         : next

@@ -44,6 +44,8 @@ export interface Newcomer {
   readonly ranges: readonly Received[]
   /** Lost keys that came back with its disk. */
   readonly recovered: number
+  /** It found no ring to join, and started one. */
+  readonly isFirst?: true
 }
 
 export type Summary =
@@ -92,6 +94,8 @@ export interface Summaries {
 
 export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [], reopening: null, starting: {} }
 const REOPENING: Summaries = { ...NO_SUMMARIES, reopening: { added: null } }
+
+const FIRST_NODE = { state: 'in', isFirst: true } as const
 
 /** How many summaries are retained. */
 const MOST = 200
@@ -239,6 +243,9 @@ function withState(all: All, event: EventOf<'node-state'>, ring: Omit<Summaries,
       if (reopening !== null && !reopening.added?.includes(node)) return all
       return withNewcomer(all, event, episodes, ring.starting[node])
     case 'running':
+      // The start of a new ring gets no caption, but one about the nodes that stopped must not outlast their ring.
+      if (before === 'starting' && reopening === null && all.some((one) => 'departures' in one))
+        return newcomer(withNewcomer(all, event, episodes, ring.starting[node]), node, () => FIRST_NODE)
       return before === 'leaving' ? all : withJoined(all, event, episodes)
     case 'failed':
       return newcomer(withNewcomer(all, event, episodes), node, () => ({

@@ -204,7 +204,9 @@ function leaveSteps(script: Script, node: Id): void {
     id: 'leave',
     title: 'The node prepares to leave',
     what: `${nodeLabel(node)} is about to leave. ${script.alone(`It owns ${plural(keys, 'key')}.`)}`.trim(),
-    why: 'Unlike a node that crashes, it hands over its range first, and then tells its neighbours.',
+    why: script.live.every((id) => id === node)
+      ? 'It is the last node, so no other can take its keys.'
+      : 'Unlike a node that crashes, it hands over its range first, and then tells its neighbours.',
     scene: narrationScene(script, {}),
     code: code('leave', node, calls.length === 0 ? [] : ['retire']),
     calls

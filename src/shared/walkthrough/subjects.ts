@@ -66,6 +66,8 @@ export function together(subjects: readonly NodeSubject[]): Subject | undefined 
 export function subjectAt(events: readonly Recorded[], seq: number): Subject | null {
   const event = events.find((one) => one.seq === seq)
   if (event === undefined) return null
+  // A node that starts a ring takes no steps, and no earlier change explains it.
+  if (event.type === 'node-state' && event.before === 'starting' && event.after === 'running') return null
   const subjects = subjectsIn(events).filter(({ atMs }) => Math.abs(event.atMs - atMs) <= MAX_SPAN_MS)
   if (event.type === 'lookup') return subjects.find((one) => one.seq === seq) ?? null
   if (event.type === 'service') {

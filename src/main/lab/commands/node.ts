@@ -31,8 +31,11 @@ export function nodeCommands(
 ): Omit<Commands<'node'>, 'node.bulk' | 'node.stake' | 'node.forget' | 'node.forgetAll' | 'node.order'> {
   const { model } = lab
   const find = (text: string): NodeView => findNode(model.nodes, text)
-  const act = <T>(verb: 'crash' | 'leave' | 'hang' | 'resume' | 'declareGone', node: NodeView, work: () => Promise<T>): Promise<T> =>
-    lab.act(`node.${verb}`, `${verb} ${nodeLabel(node.id)}`, [node.id], work)
+  const act = <T>(
+    verb: 'crash' | 'leave' | 'hang' | 'resume' | 'declareGone',
+    node: NodeView,
+    work: () => Promise<T>
+  ): Promise<T> => lab.act(`node.${verb}`, `${verb} ${nodeLabel(node.id)}`, [node.id], work)
 
   return {
     'node.add': (request) => addNode(lab, request),
@@ -157,11 +160,12 @@ function checkPort(lab: LabContext, port: number): void {
   if (other !== undefined) throw new LabFailure('conflict', `port in use by ${nodeLabel(other.id)}: ${port}`)
 }
 
-/** Stopping the last node loses every key, so the user must confirm. */
+/** Stopping the last node loses every key that is not on disk, so the user must confirm. */
 function requireConfirmation(lab: LabContext, node: NodeView, text: string, confirm: boolean): void {
   if (confirm || hasOthers(lab, node)) return
   const held = node.outside === true ? 'its keys' : plural(lab.model.keys, 'key')
-  throw new LabFailure('confirm', `last live node: ${text}; ${held} would be lost`)
+  const fate = node.kept === undefined ? 'be lost' : 'stay on disk, out of reach'
+  throw new LabFailure('confirm', `last live node: ${text}; ${held} would ${fate}`)
 }
 
 /** Whether another node is live. */

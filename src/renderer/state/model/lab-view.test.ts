@@ -9,7 +9,14 @@ import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabVi
 const connection = new FixtureConnection(await picturedRing(4, 20))
 const start = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...connection.state(), seq: 10, atMs: 1_000 } }, 5).view
 
-const user = (seq: number): Recorded => ({ seq, atMs: seq, type: 'user', action: 'node.add', text: `add ${seq}`, nodes: [] })
+const user = (seq: number): Recorded => ({
+  seq,
+  atMs: seq,
+  type: 'user',
+  action: 'node.add',
+  text: `add ${seq}`,
+  nodes: []
+})
 const rpc = (seq: number): Recorded => ({
   seq,
   atMs: seq,

@@ -114,6 +114,16 @@ describe('a connected window', () => {
     windowStore.get().confirmation?.run()
     await expect.poll(() => live().nodes[0]?.state).toBe('crashed')
   })
+
+  it('does not say that the keys of the last node will be lost if they are on disk', async () => {
+    const node = { ...live().nodes[0]!, keys: 5, kept: 5 }
+    windowStore.update((state) => ({
+      ...state,
+      live: { ...state.live, nodes: [node], byId: new Map([[node.id, node]]) }
+    }))
+    await crashNode(node.id)
+    expect(windowStore.get().confirmation?.text).toContain('Its 5 keys will stay on disk')
+  })
 })
 
 describe('the selection', () => {

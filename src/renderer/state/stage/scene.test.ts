@@ -24,13 +24,18 @@ const user = (action: UserAction, atMs: number): Recorded => ({
   atMs
 })
 
-test.each(['node.add', 'node.crash', 'lab.reset', 'fault.set', 'fault.clear', 'snapshot.restore', 'scenario.run'] as const)(
-  '%s removes the path, the panel and the error of an earlier request, not of a later one',
-  (action) => {
-    expect(afterActions(FAILED, [user(action, 200)])).toMatchObject({ ...CLEARED, selection: null })
-    expect(afterActions(FAILED, [user(action, 50)])).toBe(FAILED)
-  }
-)
+test.each([
+  'node.add',
+  'node.crash',
+  'lab.reset',
+  'fault.set',
+  'fault.clear',
+  'snapshot.restore',
+  'scenario.run'
+] as const)('%s removes the path, the panel and the error of an earlier request, not of a later one', (action) => {
+  expect(afterActions(FAILED, [user(action, 200)])).toMatchObject({ ...CLEARED, selection: null })
+  expect(afterActions(FAILED, [user(action, 50)])).toBe(FAILED)
+})
 
 test('a pause or a Kademlia search keeps the path and the error of a request', () => {
   expect(afterActions(FAILED, [user('clock.set', 200), user('node.order', 200)])).toBe(FAILED)
