@@ -23,6 +23,15 @@ async function joinUntilNotify(win: LabWindow, lab: SocketClient) {
   return notify
 }
 
+test('the legend keeps clear of a close-up under the ring', async ({ win, lab }) => {
+  await win.page.setViewportSize({ width: 412, height: 915 })
+  await lab.call('clock.slow', { automatic: false, paced: true })
+  await lab.call('node.crash', { node: idOf('8f22') })
+  await expect(closeUpOf(win)).toContainText('crashed')
+  await expect(win.button('Legend')).toBeVisible()
+  await expect(win.page.getByRole('list', { name: 'Legend' })).toHaveCount(0)
+})
+
 test.describe('at the default speed', () => {
   test.use({ messageMs: 800 })
 
