@@ -10,6 +10,7 @@ import {
   isSpare,
   needsNewOwner,
   nodesInUse,
+  rangeEndColumn,
   servingOwner,
   stalePointers
 } from './frame'
@@ -187,7 +188,7 @@ function voting(narration: Narration): NarrationCaption {
 }
 
 function beginning(narration: Narration): NarrationCaption {
-  const { kind, beat, nodes, survivors, members, subject } = narration
+  const { kind, beat, nodes, survivors, members } = narration
   const state = columnOf(narration, beat.node)?.state
   const node = nodeLabel(beat.node)
   const owner = servingOwner(narration)
@@ -209,12 +210,14 @@ function beginning(narration: Narration): NarrationCaption {
   if (state === 'left') return [`${node} has left.`, whereabouts(narration)]
   const hasAny = hasKeys || narration.keys?.whole !== undefined
   if (state === 'leaving') {
+    if (nodes.every((one) => one.id === beat.node || !isLive(one)))
+      return [`${node} is about to leave.`, hasAny ? 'No other node can take its keys.' : '']
     const isHolder = survivors.includes(beat.node) && members.includes(beat.node)
     const what = beat.node === owner ? allKeys(narration) : `its copy of ${theKeys(narration)}`
     return [`${node} is about to leave.`, hasAny && isHolder ? `It first hands over ${what}.` : '']
   }
   if (state === 'starting' || state === 'joining') {
-    const onward = nodes.slice(nodes.findIndex(({ id }) => id === subject))
+    const onward = nodes.slice(rangeEndColumn(narration))
     const isNext = onward.find((one) => one.id === beat.node || isLive(one))?.id === beat.node
     // Keys that only a disk had are not on their owner.
     if (hasAny && isNext && owner !== null && owner !== beat.node && (!hasKeys || survivors.includes(owner)))

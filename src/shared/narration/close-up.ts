@@ -1,11 +1,11 @@
 /** Turns a narration into a close-up, live and in the replay. Pure. */
-import type { Narration, NarrationNode } from '../model/schemas/narration'
+import type { Narration, NarrationKeys, NarrationNode } from '../model/schemas/narration'
 import { majorityOf } from '../ring/consistency'
 import { arcLabel, type Id, nodeLabel } from '../ring/ids'
-import { plural } from '../util/words'
+import { count, plural } from '../util/words'
 import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from './close-up-types'
-import { actorOf, areKeysLost, isCurrentMember, isSpare, servingOwner } from './frame'
-import { keyCount } from './keys'
+import { actorOf, areKeysLost, isCurrentMember, isSpare, rangeEndColumn, servingOwner } from './frame'
+import { keyCount, markedRange } from './keys'
 import { isLive } from './ring-state'
 
 export function closeUpOf(narration: Narration): CloseUp {
@@ -72,7 +72,7 @@ function roleOf(narration: Narration, { id, state, side, onMachineOf }: Narratio
   if (!hasAll) {
     if (keys?.holders?.some((nodes) => nodes.includes(id)) === true) return ['', 'fg-3', 'spare']
     // The nodes before the range have no part in it, and their space holds its name.
-    if (indexOf(narration, id) < indexOf(narration, narration.subject)) return ['', 'fg-3', null]
+    if (indexOf(narration, id) < rangeEndColumn(narration)) return ['', 'fg-3', null]
     return [onMachineOf !== undefined ? 'same machine' : state === 'leaving' ? state : 'no copy', 'fg-3', 'absent']
   }
   if (state === 'leaving') return [state, 'fg-3', 'spare']
@@ -130,12 +130,12 @@ function failureOf({ beat, nodes }: Narration, from: Id, to: Id): string | null 
 }
 
 /** The successor list of a node that has just passed over its successor. */
-function listOf({ beat: { kind, node, peer, list, count = 0 } }: Narration): IdList | null {
+function listOf({ beat: { kind, node, peer, list, count: timeouts = 0 } }: Narration): IdList | null {
   if (list === undefined) return null
   const at = list.indexOf(peer ?? node)
   const entries = list.slice(0, at < 0 ? undefined : Math.max(4, at + 2))
   return {
-    title: `Successor list of ${nodeLabel(node)}${kind === 'skipping' && count > 0 ? `, after ${plural(count, 'timeout')}` : ''}`,
+    title: `Successor list of ${nodeLabel(node)}${kind === 'skipping' && timeouts > 0 ? `, after ${plural(timeouts, 'timeout')}` : ''}`,
     entries: entries.map((id, i) => ({ node: id, state: at < 0 || i < at ? 'old' : i === at ? 'new' : 'steady' }))
   }
 }
@@ -149,8 +149,8 @@ function notesOf(narration: Narration): RangeNotes {
   return {
     cuts,
     keys: {
-      title: total === 0 ? 'No keys in' : `${plural(total, 'key')} ${isLost ? 'lost' : 'in'}`,
-      arc: arcLabel(narration.start, narration.subject),
+      title: titleOf(keys, isLost),
+      arc: arcLabel(...markedRange(narration)),
       total,
       isLost,
       serving: nodes.map(({ side }) => side === servingSide)
@@ -160,14 +160,19 @@ function notesOf(narration: Narration): RangeNotes {
   }
 }
 
+function titleOf({ total, whole, wholeRange }: NarrationKeys, isLost: boolean): string {
+  if (whole !== undefined && wholeRange !== undefined) return `${count(total)} of ${plural(whole, 'key')}`
+  return total === 0 ? 'No keys in' : `${plural(total, 'key')} ${isLost ? 'lost' : 'in'}`
+}
+
 /** The count of the votes, and at the end that of the copies. */
 function tallyOf(narration: Narration): Pick<RangeNotes, 'agreement' | 'tone'> {
   const { beat, members, survivors, waived = [] } = narration
   const votes = shownVotes(narration)
   if (votes !== null) {
-    const [count, word] =
+    const [voters, word] =
       votes.accepted.length > 0 ? [votes.accepted.length, 'agree'] : [votes.promised.length, 'ready']
-    return { agreement: `${count} of ${votes.of} ${word}`, tone: count >= majorityOf(votes.of) ? 'ok' : 'fg-2' }
+    return { agreement: `${voters} of ${votes.of} ${word}`, tone: voters >= majorityOf(votes.of) ? 'ok' : 'fg-2' }
   }
   const lacksMajority =
     beat.kind === 'voting' ? narration.servingSide === null : beat.kind === 'owner' && waived.length > 0

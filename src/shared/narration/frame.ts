@@ -1,9 +1,9 @@
 /** Chooses the nodes of a narration's close-up, and reads their states and pointers from the ring. */
 import type { Narration, NarrationNode, NarrationPointer } from '../model/schemas/narration'
 import { majorityOf } from '../ring/consistency'
-import { between, type Id } from '../ring/ids'
+import { between, clockwiseFrom, type Id } from '../ring/ids'
 import { inRingOrder } from '../model/lab-state'
-import type { NodeView } from '../model/types'
+import { isDeadState, type NodeView } from '../model/types'
 import { type Placement, keysIn } from './placement'
 import { isLive, type RingState, type Sides, viewAt } from './ring-state'
 
@@ -80,6 +80,9 @@ function columnsOf(narration: Narration, world: World): Pick<NarrationNode, 'id'
       : []
   )
   const chosen = new Set([...before, ...neighbours].flatMap((node) => node?.id ?? []).concat(involved, ideal))
+  // A view outlasts the node at its end. Once the ring has replaced that node, it has no part in the range.
+  const isNeeded = [actorOf(narration), ...firstMembers, ...members, ...named].includes(subject)
+  if (!isNeeded && isReplaced(subject, world)) chosen.delete(subject)
   const skipped = skippedNodes(ring, [...ideal, ...members], holders)
   for (const id of [...skipped.keys()].slice(0, 1)) chosen.add(id)
   for (const id of [...shown, ...holders, ...skipped.keys()]) if (chosen.size < MAX_COLUMNS) chosen.add(id)
@@ -87,6 +90,12 @@ function columnsOf(narration: Narration, world: World): Pick<NarrationNode, 'id'
     const onMachineOf = skipped.get(id)
     return chosen.has(id) ? [{ id, ...(onMachineOf && { onMachineOf }) }] : []
   })
+}
+
+/** Whether a node has stopped, and is no longer the neighbour of any live node. */
+function isReplaced(id: Id, { ring }: World): boolean {
+  const isNeighbour = (node: NodeView): boolean => isLive(node) && [node.predecessor, node.successors[0]].includes(id)
+  return isDeadState(ring.get(id)?.state ?? 'left') && ![...ring.values()].some(isNeighbour)
 }
 
 /** The live nodes among a range's `members` that have no copy, each with the earlier member on its machine. */
@@ -215,6 +224,12 @@ export const nodesInUse = ({ nodes, members, pointers }: Narration): Id[] =>
 export const columnOf = ({ nodes }: Narration, id: Id | undefined): Narration['nodes'][number] | undefined =>
   nodes.find((node) => node.id === id)
 
+/** The index of the first column at or after the end of the range. */
+export function rangeEndColumn({ nodes, subject }: Narration): number {
+  const [first] = nodes.map(({ id }) => id).sort(clockwiseFrom(subject))
+  return nodes.findIndex(({ id }) => id === first)
+}
+
 /** Whether a node is in the range's replica set. A node that has restarted is not the member that it was. */
 export function isCurrentMember(narration: Narration, id: Id): boolean {
   const state = columnOf(narration, id)?.state
@@ -239,9 +254,9 @@ export const areKeysLost = ({ keys, holders, nodes }: Narration): boolean =>
 
 /** Whether the range has yet to pass to the first node at or after its end that stays on the serving side. */
 export function needsNewOwner(narration: Narration): boolean {
-  const { nodes, subject, servingSide } = narration
+  const { nodes, servingSide } = narration
   const ideal = nodes
-    .slice(nodes.findIndex(({ id }) => id === subject))
+    .slice(rangeEndColumn(narration))
     .find(({ state, side }) => (state === 'running' || state === 'joining') && side === (servingSide ?? side))
   return servingOwner(narration) !== ideal?.id
 }

@@ -19,6 +19,10 @@ export const followedName = ({ key, id }: { key: string; id: Id }): string =>
 
 export const keyCount = ({ keys }: Narration): number => keys?.total ?? 0
 
+/** The range that the close-up names and the ring marks. A part of a node's range can end at a node that is long gone. */
+export const markedRange = ({ keys, start, subject }: Narration): readonly [start: Id, end: Id] =>
+  keys?.wholeRange === undefined ? [start, subject] : [keys.wholeRange.start, keys.wholeRange.end]
+
 export const shortName = (name: string): string =>
   [...name].length > MAX_NAME_LETTERS ? `${[...name].slice(0, MAX_NAME_LETTERS - 1).join('')}…` : name
 

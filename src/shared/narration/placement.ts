@@ -200,9 +200,12 @@ export function keysIn(
   const countIn = (arc: Placement): number =>
     [...arc.keys.values()].filter((key) => exists(key) && isStored(key) && inArc(arc.start, key.id, arc.end)).length
   const whole = all.reduce((sum, arc) => sum + countIn(arc) + arc.unlisted, 0)
+  const [arc, ...otherArcs] = isOfLoss ? [] : (placement.whole ?? [])
+  const isPart = arc !== undefined && otherArcs.length === 0 && inArc(arc.start, subject, arc.end)
   const keys: NarrationKeys = {
     total,
     ...(!isOfLoss && whole > total && { whole }),
+    ...(isPart && { wholeRange: { start: arc.start, end: arc.end } }),
     sample: named.map((key) => (isFollowed(key) ? followedName(key) : keyName(key))),
     holders: named.map(nodesOf),
     fate: isOfLoss ? 'lost' : isScattered ? 'scattered' : 'stored',

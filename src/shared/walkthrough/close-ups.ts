@@ -10,6 +10,7 @@ import type { Script } from './script'
 import type { Call, Message, Scene } from './types'
 import type { Arrow, Column } from '../narration/close-up-types'
 import { unique } from '../wording/lists'
+import { markedRange } from '../narration/keys'
 
 const ROLES: Readonly<Record<string, string>> = { starting: 'new', running: '' }
 
@@ -57,7 +58,7 @@ export function narrationScene(script: Script, moment: Moment): Scene {
       return { from: columns.indexOf(from), to: columns.indexOf(to), label, side: 'between', state, lane }
     })
   const onRing: Partial<Scene> =
-    script.partition !== null ? sidesScene(script.partition.sides) : { ranges: [[whole.start, whole.subject]] }
+    script.partition !== null ? sidesScene(script.partition.sides) : { ranges: [markedRange(whole)] }
   return { marked: columns, ...onRing, closeUp: { ...closeUp, arrows: [...closeUp.arrows, ...lanes] } }
 }
 

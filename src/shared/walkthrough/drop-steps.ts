@@ -8,9 +8,7 @@ import { isDrop } from '../model/user-actions'
 
 /** The steps of all dropped messages. */
 export function dropPhases(script: Script): Phase[] {
-  return script
-    .all('user', isDrop)
-    .flatMap((drop) => phasesOf(script, drop))
+  return script.all('user', isDrop).flatMap((drop) => phasesOf(script, drop))
 }
 
 function phasesOf(script: Script, { seq, atMs, nodes, text }: EventOf<'user'>): Phase[] {

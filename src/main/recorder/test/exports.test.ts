@@ -168,7 +168,14 @@ test('the page does not name the padding of a successor list as a node', () => {
 })
 
 test('the page describes events in words, and routine ones do not displace an action', () => {
-  const action = { type: 'user' as const, action: 'node.crash' as const, text: 'crash bbbb', nodes: [B], seq: 1, atMs: 1 }
+  const action = {
+    type: 'user' as const,
+    action: 'node.crash' as const,
+    text: 'crash bbbb',
+    nodes: [B],
+    seq: 1,
+    atMs: 1
+  }
   const routine = Array.from({ length: 600 }, (_, i) => ({
     ...{ type: 'peer-dead' as const, node: A, peer: B, evidence: 'timeout' as const },
     ...{ seq: i + 2, atMs: i + 2 }

@@ -7,7 +7,7 @@ import { narrationBackdrop, narrationSpace } from './narration-stage'
 /** Whether the close-up's backdrop fills a stage of this size. */
 function fillsStage(width: number, height: number): boolean {
   const frame = ringFrame(width, height, 16)
-  const ring = { frame, byId: new Map(), model: { sides: [] } } as unknown as PlacedRing
+  const ring = { frame, model: { sides: [], spacing: [], bits: 8 } } as unknown as PlacedRing
   const shapes = narrationBackdrop(ring, { start: '10', subject: '20' } as Narration, narrationSpace(frame))
   return shapes.some(({ attrs }) => attrs?.['width'] === width && attrs['height'] === height)
 }

@@ -7,6 +7,8 @@ import { MIN_NARRATION_RADIUS_PX, NARRATION_HEIGHT_PX, narrationSpaceIn } from '
 import { sectorPath } from '../../picture/geometry/arcs'
 import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
 import { clockwise, px } from '../../picture/geometry/polar'
+import { markedRange } from '../../../shared/narration/keys'
+import { turnOn } from '../../picture/figure/scene-marks'
 
 const MAX_HALF_WIDTH_PX = 230
 const MAX_HEIGHT_PX = 300
@@ -38,9 +40,11 @@ export const hidesRing = (frame: RingFrame): boolean =>
   placeOf(frame) === 'over' && frame.zoom === 1 && frame.radius <= narrationSpace(frame).halfHeight
 
 /** The turns between which the narration's range is marked on the ring. */
-export function rangeArc({ byId }: PlacedRing, narration: Narration): { from: number; to: number } {
-  const [from = 0, to = 0] = [narration.start, narration.subject].map((id) => byId.get(id)?.turn)
-  return { from: from - 0.006, to: from + Math.min(0.98, clockwise(from, to)) + 0.006 }
+export function rangeArc(ring: PlacedRing, narration: Narration): { from: number; to: number } {
+  const [start, end] = markedRange(narration)
+  const from = turnOn(ring, start)
+  const share = start === end ? 1 : clockwise(from, turnOn(ring, end))
+  return { from: from - 0.006, to: from + Math.min(0.98, share) + 0.006 }
 }
 
 /** Marks the narration's range on the ring, and hides what would cross the close-up. */

@@ -59,6 +59,8 @@ const narrationKeys = z.strictObject({
   total: count,
   /** The number of keys of the node that owns the range or takes it over, if they are more than `total`. */
   whole: count.optional(),
+  /** That node's range, if it is one arc of which the narration follows a part. */
+  wholeRange: z.strictObject({ start: id, end: id }).optional(),
   sample: z.array(z.string()),
   /** How many of the first names in `sample` are followed keys. */
   followed: count.optional(),
