@@ -31,7 +31,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
 
 /** Describes a read error so that the path appears once. */
 export function whyUnread(path: string, cause: unknown): string {
-  const message = messageOf(cause)
+  const message = messageOf(inWords(path, cause))
   return message.includes(path) ? message : `${path}: ${message}`
 }
 

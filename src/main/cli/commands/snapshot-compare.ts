@@ -51,6 +51,8 @@ function changeLines({ nodes, keys }: RingChanges): string[] {
     ...list('key', 'appeared', keys?.appeared),
     ...list('key', 'vanished', keys?.vanished),
     ...list('key', 'changed value', keys?.changed),
+    ...list('key', 'gained an expiry', keys?.gainedExpiry),
+    ...list('key', 'lost an expiry', keys?.lostExpiry),
     ...list(
       'key',
       'changed owner',

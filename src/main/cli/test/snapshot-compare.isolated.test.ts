@@ -64,13 +64,40 @@ test('plain snapshots show what joined, went down, appeared, vanished, changed a
         joined: [{ id: idOf('4'), from: null, to: 'running' }],
         down: [{ id: idOf('a'), from: 'running', to: 'crashed' }]
       },
-      keys: { appeared: ['new'], vanished: ['user:0002'], changed: ['user:0001'], moved },
+      keys: {
+        appeared: ['new'],
+        vanished: ['user:0002'],
+        changed: ['user:0001'],
+        gainedExpiry: [],
+        lostExpiry: [],
+        moved
+      },
       ...{ firstMs: null, differences: [], comparedMs: 0, more: false, flaws: [], warnings: [] }
     })
   }
   const { out } = await ran('snapshot', 'compare', saved(before), saved(after))
   expect(out).toContain(`${moved.length} keys changed owner\n`)
   expect(out).toContain(`and ${moved.length - 20} more, which --json lists`)
+})
+
+test('a key that gained or lost its expiry is reported, but not one whose expiry moved', async () => {
+  const { lab, exported } = await ring()
+  const withTtls = async (ttls: Record<string, number | undefined>) => {
+    for (const [key, ttlSeconds] of Object.entries(ttls))
+      await ok(lab, 'key.put', { key, value: value('v'), ...(ttlSeconds && { ttlSeconds }) })
+    return saved(await exported())
+  }
+  const before = await withTtls({ a: undefined, b: 1000, c: 1000 })
+  expect(await ran('snapshot', 'compare', before, await withTtls({ a: 1000, b: undefined, c: 2000 }))).toMatchObject({
+    code: 1,
+    out: '1 key gained an expiry\n  a\n1 key lost an expiry\n  b\n'
+  })
+})
+
+test('a missing file is named in words', async () => {
+  const file = join(folder, 'missing.json')
+  const { code, err } = await ran('snapshot', 'compare', file, file)
+  expect([code, err]).toEqual([2, expect.stringContaining(`snapshot cannot be read: no such file: ${file}\n`)])
 })
 
 test('a node that joins between two exports is found, although their recordings agree', async () => {

@@ -23,6 +23,8 @@ export interface RingChanges {
     appeared: string[]
     vanished: string[]
     changed: string[]
+    gainedExpiry: string[]
+    lostExpiry: string[]
     moved: { key: string; from: Id | null; to: Id | null }[]
   } | null
 }
@@ -50,13 +52,23 @@ const byName = (keys: readonly SnapshotRecord[]): Map<string, SnapshotRecord> =>
   new Map(keys.map((one) => [one.key, one]))
 
 function compareKeys(a: Map<string, SnapshotRecord>, b: Map<string, SnapshotRecord>): RingChanges['keys'] {
-  const keys: RingChanges['keys'] = { appeared: [], vanished: [], changed: [], moved: [] }
+  const keys: RingChanges['keys'] = {
+    appeared: [],
+    vanished: [],
+    changed: [],
+    gainedExpiry: [],
+    lostExpiry: [],
+    moved: []
+  }
   for (const key of [...new Set([...a.keys(), ...b.keys()])].sort()) {
     const [before, after] = [a.get(key), b.get(key)]
     if (before === undefined) keys.appeared.push(key)
     else if (after === undefined) keys.vanished.push(key)
     else {
       if (before.value !== after.value || before.encoding !== after.encoding) keys.changed.push(key)
+      // The times are not compared, because they differ between two runs of the same steps.
+      if (before.expiresAt === null && after.expiresAt !== null) keys.gainedExpiry.push(key)
+      if (before.expiresAt !== null && after.expiresAt === null) keys.lostExpiry.push(key)
       if (before.owner !== after.owner) keys.moved.push({ key, from: before.owner ?? null, to: after.owner ?? null })
     }
   }
