@@ -1,7 +1,7 @@
 /** Chooses ports for new nodes, so that their hashes are apart in the picture and a join is worth watching. */
 import { type Id, type IdSpace, idSpace, inArc, turnOf } from '../../shared/ring/ids'
 import { idealNeighbours } from '../../shared/model/ideal-ring'
-import { hasSpaceAfter, minGap } from '../../shared/ring/spacing'
+import { hasSpaceAfter, MAX_SPACED, minGap } from '../../shared/ring/spacing'
 import type { Random } from '../chord/ports'
 import { failureOf } from '../host/protocol/failure'
 import type { HostResponse } from '../host/protocol/operations'
@@ -46,8 +46,6 @@ const PORTS_COMPARED = 16
 const MAX_DRAWN_FOR_KEY = 4096
 /** How many ports to draw for one node at most, while all of them crowd a neighbour. */
 const MAX_DRAWN = 256
-/** In a larger ring the positions stay random, which its figures on load balance rely on. */
-const MAX_SPACED = 32
 const LOOPBACK = '127.0.0.1'
 /** How many of the best ports to try, since another program may be using them. */
 const PORTS_TRIED = 4

@@ -1,7 +1,16 @@
 import { expect, it } from 'vitest'
 import { pathOfHops } from '../../test/hop-path'
 import type { LabSettings, LookupView, NodeView } from '../../../shared/model/types'
-import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile, whyHopsDiffer } from './statistics'
+import {
+  expectedHops,
+  hopHistogram,
+  keysPerNode,
+  lastSeconds,
+  mean,
+  percentile,
+  whyHopsDiffer,
+  whyKeysAreEven
+} from './statistics'
 
 const lookup = (hops: number, ok = true) => ({ path: pathOfHops(hops), ok }) as LookupView
 
@@ -16,6 +25,15 @@ it('counts lookups by hops, ignoring failed ones', () => {
 
 it('expects half the logarithm of the ring', () => {
   expect([expectedHops(0), expectedHops(1), expectedHops(16), expectedHops(256)]).toEqual([0, 0, 2, 4])
+})
+
+it('says that a ring is spaced out, unless it is large, has machines, or has the gaps of random ids', () => {
+  const ring = (count: number, step: number, more = {}) =>
+    Array.from({ length: count }, (_, i) => ({ id: (i * step).toString(16).padStart(2, '0'), ...more }) as NodeView)
+  expect(whyKeysAreEven(ring(16, 16), 8)).toMatch(/^The lab spaces out its own rings of up to 32 nodes/)
+  expect(whyKeysAreEven([...ring(16, 16), { id: '11' } as NodeView], 8)).not.toBe('')
+  for (const nodes of [ring(64, 4), ring(16, 16, { machine: 'm1' }), ring(16, 2), ring(1, 0)])
+    expect(whyKeysAreEven(nodes, 8)).toBe('')
 })
 
 it('takes percentiles by nearest rank', () => {

@@ -3,6 +3,7 @@ import { hopCount, isShortcut } from '../../../shared/model/hops'
 import type { LabSettings, LookupView, NodeView } from '../../../shared/model/types'
 import { LIVE_STATES } from '../../../shared/model/types'
 import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
+import { isSpacedOut, MAX_SPACED } from '../../../shared/ring/spacing'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count } from '../../../shared/util/words'
 import { hasEnded } from './members'
@@ -54,6 +55,14 @@ export function whyHopsDiffer(lookups: readonly LookupView[], { fingersOnly, pro
   const share =
     shortcuts === 0 ? '' : `: in ${count(shortcuts)} of ${count(done.length)}, the origin’s list had the owner`
   return `½·log₂ N assumes random origins, and fingers only. Here successor lists save hops${share}.`
+}
+
+/** Says so if the ring is one that the lab has spaced out. It does that neither for machines nor for outside nodes. */
+export function whyKeysAreEven(nodes: readonly NodeView[], bits: number): string {
+  const ids = nodes.map(({ id }) => id).sort()
+  if (nodes.some(({ machine, outside }) => machine !== undefined || outside === true)) return ''
+  if (!isSpacedOut(idSpace(bits), ids)) return ''
+  return `The lab spaces out its own rings of up to ${MAX_SPACED} nodes, so keys are more even than with random ids. Virtual nodes get random ids.`
 }
 
 export const mean = (values: readonly number[]): number =>
