@@ -46,6 +46,16 @@ test(
   }
 )
 
+test('a load without puts says that it proves little, and the next load does not', async ({ win, lab }) => {
+  await win.page.keyboard.press('9')
+  const card = win.page.getByRole('group', { name: 'What clients see' }).getByRole('region', { name: 'Load' })
+  await lab.call('load.start', { mix: { get: 100, put: 0, delete: 0 }, ratePerSecond: 50, forMs: 600_000 })
+  await expect(card).toContainText('A load without puts reads only its own keys')
+  await lab.call('load.stop', {})
+  await lab.call('load.start', { ratePerSecond: 50, forMs: 600_000 })
+  await expect(card).not.toContainText('without puts')
+})
+
 test('a lost write is explained in a sentence and as client lanes with the crashes', async ({ win, lab }) => {
   await win.page.keyboard.press('9')
   const mix = { get: 95, put: 5, delete: 0 }

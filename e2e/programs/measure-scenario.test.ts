@@ -24,9 +24,9 @@ test.skipIf(process.platform === 'win32')(
       code: 1,
       output: expect.stringMatching(/1 run failed, first with .*seed 1: step 3: /)
     })
-    expect(tableIn('one')).toMatch(/\n6,30,6,1,false,\d+,\d+,\d+,\d+,\d+\r\n$/)
+    expect(tableIn('one')).toMatch(/\n6,30,6,1,false,\d+,\d+,\d+,\d+,\d+,[\d.]+,[\d.]+,,,,,\r\n$/)
     expect(readdirSync(join(folder, 'one')).sort().join(' ')).toBe(
-      'calls.svg copies_ms.svg keys_lost.svg keys_moved.svg measurements.csv measurements.csv.old pointers_ms.svg'
+      'calls.svg copies_ms.svg hops.csv hops.csv.old hops.svg imbalance.svg keys_lost.svg keys_moved.svg measurements.csv measurements.csv.old pointers_ms.svg'
     )
   }
 )
@@ -35,6 +35,24 @@ test.skipIf(process.platform === 'win32')('a wrong value stops it before the fir
   const { code, output } = await measure('--vary settings.replicas=1,0 --out wrong').ended
   expect([code, output]).toEqual([2, expect.stringContaining('settings.replicas=0')])
   expect(existsSync(join(folder, 'wrong'))).toBe(false)
+})
+
+test.skipIf(process.platform === 'win32').each(['--seeds', '--seed'])('--vary seed excludes %s', async (option) => {
+  expect(await measure(`--vary seed=1,2 ${option} 2`).ended).toEqual({
+    code: 2,
+    output: expect.stringContaining(`--vary seed lists the seeds, so it excludes ${option}`)
+  })
+})
+
+test.skipIf(process.platform === 'win32').each([
+  ['measure reads.jsonc --seeds 2 --out reads', 1],
+  ['measure reads.jsonc --vary steps.0.load.mix.put=50 --out reads', 0],
+  ['scenario --sim --seeds 2 reads.jsonc', 1]
+])('%s warns %i times of a load without puts', async (command, times) => {
+  const steps = [{ load: { mix: { get: 100, put: 0, delete: 0 }, forMs: 10 } }]
+  folderWith('report', 'reads.jsonc', JSON.stringify({ name: 'Reads', nodes: 2, steps }))
+  const { code, output } = await shell(`torus-lab ${command}`, folder).ended
+  expect([code, output.split('warning: reads.jsonc: A load without puts').length - 1]).toEqual([0, times])
 })
 
 test.skipIf(process.platform === 'win32')('Ctrl+C keeps the finished rows, and says so', async () => {

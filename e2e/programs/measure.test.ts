@@ -20,6 +20,10 @@ describe.skipIf(lacks('python3'))('measure', () => {
       expect(row['messages per join']).toBeGreaterThanOrEqual(2)
       expect(row['rounds to heal']).toBeGreaterThan(0)
     }
+    const hops = (parse(read('hops.csv'), { columns: true, cast: true }) as typeof rows).filter(
+      ({ nodes }) => nodes === 8
+    )
+    expect(hops.reduce((sum, row) => sum + row['hops']! * row['lookups']!, 0) / 200).toBeCloseTo(rows[1]!['hops']!)
     expect(read('hops.svg')).toContain('½ log₂ N')
     expect(read('joins.svg') + read('healing.svg')).not.toContain('NaN')
   })

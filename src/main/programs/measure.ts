@@ -4,6 +4,7 @@ import { fingerStart, type Id, ownerOf } from '../../shared/ring/ids'
 import { labClient } from '../lab/lab-client'
 import { VirtualLab } from '../lab/virtual-lab'
 import { hashId } from '../rpc/wire/hash'
+import { LOOKUPS, sampleHops } from '../scenario/hops'
 import { LabDriver } from '../scenario/lab-driver'
 import { sleep } from '../util/timers'
 import { faultText } from './explain/words'
@@ -16,13 +17,14 @@ const ROUND_MS = PROGRAM_SETTINGS.stabilizeIntervalMs
 const WAIT_ROUNDS = 60
 /** Enough to refresh each finger twice, one per round. A longer wait would be slow on 64 nodes without fingers. */
 const FINGER_ROUNDS = 32
-const LOOKUPS = 200
 const CRASH_TRIALS = 3
 
 /** The means for one size of ring. A value is null if it could not be measured, and `notes` says why. */
 export interface Measurement {
   readonly nodes: number
   hops: number | null
+  /** The hops of each lookup behind `hops`. */
+  lookups: readonly number[]
   joinMessages: number | null
   healRounds: number | null
   readonly notes: string[]
@@ -39,6 +41,7 @@ export class MeasuredRing {
   readonly #lab: VirtualLab
   readonly #driver: LabDriver
   readonly #result: Measurement
+  readonly #seed: number
   readonly #signal: AbortSignal
   /** What each node's `init` and ticks caused until it had a successor. */
   readonly #joins = new Map<Id, Set<Trace>>()
@@ -46,8 +49,9 @@ export class MeasuredRing {
   #fault: string | null = null
 
   constructor(program: Program, nodes: number, seed: number, signal: AbortSignal) {
+    this.#seed = seed
     this.#signal = signal
-    this.#result = { nodes, hops: null, joinMessages: null, healRounds: null, notes: [], isMissing: false }
+    this.#result = { nodes, hops: null, lookups: [], joinMessages: null, healRounds: null, notes: [], isMissing: false }
     const lab: VirtualLab = new VirtualLab({
       seed,
       settings: { ...PROGRAM_SETTINGS, replicas: 1, program: true },
@@ -96,7 +100,10 @@ export class MeasuredRing {
     result.joinMessages = (calls.length + calls.filter(({ reply }) => reply != null).length) / joins.length
     if ((await this.#roundsUntil(() => this.#hasIdealFingers(), FINGER_ROUNDS)) === null)
       result.notes.push(`Not all fingers were right after ${FINGER_ROUNDS} rounds.`)
-    result.hops = await this.#meanHops()
+    result.lookups = await sampleHops(this.#driver, this.#live(), this.#seed)
+    result.hops = mean(result.lookups)
+    const missed = LOOKUPS - result.lookups.length
+    if (missed > 0) result.notes.push(`${missed} of ${LOOKUPS} lookups missed the owner, and are not counted.`)
     const rounds: number[] = []
     for (let trial = 0; trial < CRASH_TRIALS; trial++) {
       await this.#grow()
@@ -122,22 +129,6 @@ export class MeasuredRing {
       await this.#roundsUntil(() => false, 1)
     }
     await this.#settle('after the joins')
-  }
-
-  async #meanHops(): Promise<number | null> {
-    const live = this.#live()
-    const hops: number[] = []
-    for (let i = 0; i < LOOKUPS; i += 20) {
-      const batch = Array.from({ length: 20 }, async (_, j) => {
-        const id = this.#randomId()
-        const found = await this.#driver.lookup(live[(i + j) % live.length] as Id, id).catch(() => null)
-        if (found?.owner === ownerOf(live, id)) hops.push(found?.hops ?? 0)
-      })
-      await Promise.all(batch)
-    }
-    if (hops.length < LOOKUPS)
-      this.#result.notes.push(`${LOOKUPS - hops.length} of ${LOOKUPS} lookups missed the owner, and are not counted.`)
-    return mean(hops)
   }
 
   /** The rounds until every node's predecessor and first successor are right. */

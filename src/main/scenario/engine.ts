@@ -49,8 +49,8 @@ export interface Meter {
   ready(): Promise<void>
   /** Called when the first step is due. */
   begin(): Promise<void>
-  /** Called after the last step or a failed one, before the faults are cleared. */
-  end(): Promise<void>
+  /** Called after the last step or a failed one, before the faults are cleared. `actedSteps` played all their actions. */
+  end(actedSteps: number, driver: ScenarioDriver): Promise<void>
 }
 
 type WriteOptions = Pick<ScenarioStep, 'ttlSeconds' | 'consistency'> & { from?: Id | null }
@@ -82,6 +82,7 @@ export class Engine {
   #meter: Meter | null = null
   #caption = ''
   #step = 0
+  #actedSteps = 0
   #startMs = 0
   #isCancelled = false
   #endNow: () => void = () => undefined
@@ -127,7 +128,7 @@ export class Engine {
     this.#startMs = driver.nowMs()
     const cancelled = new Promise<string[]>((resolve) => (this.#endNow = () => resolve([])))
     const failures = await Promise.race([this.#playAll(), cancelled])
-    if (meter !== null) await meter.end()
+    if (meter !== null) await meter.end(this.#background.failures.length > 0 ? 0 : this.#actedSteps, driver)
     await driver.clearFaults().catch((cause: unknown) => failures.push(`clear faults: ${messageOf(cause)}`))
     await driver.slowMessages(false).catch((cause: unknown) => failures.push(`end slow messages: ${messageOf(cause)}`))
     await driver.endLoad().catch((cause: unknown) => failures.push(`end the load: ${messageOf(cause)}`))
@@ -208,6 +209,7 @@ export class Engine {
     await this.#faults(step)
     if (step.held !== undefined) await this.#driver.decide(this.#heldOrder(step.held))
     if (step.clock !== undefined) await this.#driver.clock(step.clock)
+    this.#actedSteps++
     if (step.expect === undefined) return []
     return unmetExpectations(step.expect, this, this.#driver)
   }

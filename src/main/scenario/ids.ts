@@ -4,6 +4,7 @@ import { type Id, idSpace, parseId, toId } from '../../shared/ring/ids'
 import { DEFAULT_SUCCESSORS } from '../../shared/ring/limits'
 import { assignVirtualNodes, type VirtualNode } from '../../shared/ring/machines'
 import { SeededRandom } from '../faults/seeded-random'
+import { hashId } from '../rpc/wire/hash'
 import { DEFAULT_BITS } from './driver'
 import { capacityError } from './names'
 
@@ -25,14 +26,32 @@ export function startIds(scenario: Scenario, random = randomOf(scenario)): Id[] 
   return Array.from({ length: nodes }, (_, i) => toId(space, BigInt(i) * share + (anyNumber(random) % shift))).sort()
 }
 
+/** Like `startIds`, but a count gets distinct ids that are drawn uniformly, as the theory of Chord assumes. */
+export function measuredIds({ nodes, places = 1, settings, steps, seed }: Scenario): Id[] {
+  const space = idSpace(settings.bits ?? DEFAULT_BITS)
+  if (typeof nodes !== 'number') return nodes.map((id) => parseId(space, id)).sort()
+  const added = new Set(steps.flatMap(({ add }) => (Array.isArray(add) ? add.map((id) => parseId(space, id)) : [])))
+  // Without room for both, the step that adds a taken id fails.
+  if (nodes * places + added.size > 2 ** space.bits) added.clear()
+  const random = new SeededRandom(`${seed}/measured ids`)
+  const ids = new Set<Id>()
+  while (ids.size < nodes * places) {
+    const id = hashId(space, String(random.next()))
+    if (!added.has(id)) ids.add(id)
+  }
+  return [...ids].sort()
+}
+
 /** The initial nodes, assigned to machines. */
 export function placed(
-  { places = 1, settings }: Scenario,
+  { places, settings, seed }: Scenario,
   ids: readonly Id[],
   random: SeededRandom
 ): readonly VirtualNode[] {
-  if (places === 1) return ids.map((id) => ({ id }))
-  return assignVirtualNodes(ids, places, settings.successors ?? DEFAULT_SUCCESSORS, () => random.next())
+  if (places === undefined) return ids.map((id) => ({ id }))
+  // Naming machines of one node must not change the ids of added nodes.
+  const dealer = places === 1 ? new SeededRandom(`${seed}/machines`) : random
+  return assignVirtualNodes(ids, places, settings.successors ?? DEFAULT_SUCCESSORS, () => dealer.next())
 }
 
 /** `count` random ids that are not among `listed`. Throws if there is no room for them. */

@@ -76,7 +76,7 @@ function check(scenario: Scenario, report: Report): void {
   let hasWrites = scenario.keys !== undefined
   let hasLoad = false
   const started = typeof nodes === 'number' ? unnamed : nodes.length
-  const known = { started, added: 0, machines: places === 1 ? 0 : Math.ceil(started / places) }
+  const known = { started, added: 0, machines: scenario.places === undefined ? 0 : Math.ceil(started / places) }
   if (started > MAX_NODES) report(['places'], `too many nodes: ${started} (limit ${MAX_NODES})`)
   steps.forEach((step, i) => {
     const at: Path = ['steps', i]

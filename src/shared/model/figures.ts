@@ -5,7 +5,7 @@ import { hasUnknownCounts } from './key-counts'
 import { foldBatch } from './lab-state'
 import type { Batch } from './schemas/stream'
 import { isIdeal } from './settled'
-import { type LabState, LIVE_STATES } from './types'
+import { type LabState, LIVE_STATES, type ReplicaCountsView } from './types'
 
 /** The state from which times count, and the batches that follow it. Their times must be on the nodes' clock. */
 export interface Run {
@@ -25,6 +25,8 @@ interface ListedKey {
   deleted?: boolean
   expiresAt?: number | null
 }
+
+type ReplicaCounts = Pick<ReplicaCountsView, 'wanted' | 'short' | 'repaired'>
 
 /** The time and the calls since the start of a run. */
 interface Cost {
@@ -46,9 +48,10 @@ export function figuresOf({ state, batches, survivingKeys }: Run, toMs = Infinit
     // A repair can begin and end within one batch.
     const has = (...types: string[]): boolean => batch.events.some(({ type }) => types.includes(type))
     if (has('successors-changed', 'predecessor-changed')) pointers = null
-    if (end.copies?.repaired !== before.copies?.repaired) replicas = null
+    const [was, is] = [replicaCountsOf(before), replicaCountsOf(end)]
+    if (is?.repaired !== was?.repaired) replicas = null
     // In a ring that does not change, only a write in flight lacks a copy, and that needs no repair.
-    const hasChanged = pointers === null || has('node-state') || end.copies?.wanted !== before.copies?.wanted
+    const hasChanged = pointers === null || has('node-state') || is?.wanted !== was?.wanted
     pointers = hasIdealPointers(end) ? (pointers ?? cost) : null
     if (isFullyReplicated(end)) replicas ??= cost
     else if (hasChanged) replicas = null
@@ -89,13 +92,22 @@ const hasIdealPointers = ({ health }: LabState): boolean => health.live > 0 && i
 /** The lost keys without those of hung nodes, which still have them. */
 export const lostKeys = ({ health }: LabState): number => health.lostKeys - (health.lostBy?.hung ?? 0)
 
-function isFullyReplicated({ copies, nodes, keys, health }: LabState): boolean {
-  if (copies === undefined || copies.short > 0 || health.live === 0 || hasUnknownCounts(nodes)) return false
-  if (copies.wanted === 1 || nodes.every(({ state }) => state !== 'hung')) return true
+/** A ring that keeps one copy reports no counts until its first write. */
+function replicaCountsOf({ copies, settings, health }: LabState): ReplicaCounts | undefined {
+  return (
+    copies ?? (Math.min(settings.replicas ?? 1, health.live) <= 1 ? { wanted: 1, short: 0, repaired: 0 } : undefined)
+  )
+}
+
+function isFullyReplicated(ring: LabState): boolean {
+  const { nodes, keys, health } = ring
+  const counts = replicaCountsOf(ring)
+  if (counts === undefined || counts.short > 0 || health.live === 0 || hasUnknownCounts(nodes)) return false
+  if (counts.wanted === 1 || nodes.every(({ state }) => state !== 'hung')) return true
   // `short` counts the copies on hung nodes too, although the ring replaces them.
   const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const held = live.reduce((sum, node) => sum + node.keys + (node.copies ?? 0), 0)
-  return held >= (keys - (health.lostBy?.hung ?? 0)) * copies.wanted
+  return held >= (keys - (health.lostBy?.hung ?? 0)) * counts.wanted
 }
 
 function movedKeys(survivingKeys: Record<Id, number>, start: LabState, end: LabState): number {

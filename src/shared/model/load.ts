@@ -59,6 +59,10 @@ export const loadFields = {
 /** A load in a scenario file. */
 export const loadSchema = z.strictObject(loadFields)
 
+/** Why a load without puts proves little. */
+export const NO_PUTS_WARNING =
+  'A load without puts reads only its own keys, which were never written. It cannot show lost keys or stale reads.'
+
 /**
  * Briefly, why a finished load is not judged, which is never a pass. Null if it is still running, if it has a violation,
  * or if all of it was checked.

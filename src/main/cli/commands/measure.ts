@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { csvLine } from '../../../shared/formats/csv'
 import { MeasuredRing, type Measurement } from '../../programs/measure'
 import { STEP_LIMIT_MS } from '../../programs/node-process'
+import { hopDistribution } from '../../scenario/hops'
 import { EXIT } from '../../startup/exit-codes'
 import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
 import { defineCommand, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
@@ -32,7 +33,7 @@ const PLOTS = [
 export const measureCommand = defineCommand({
   arguments: { '[SCENARIO]': 'a scenario file to run in the simulator; without it, give --program' },
   options: OPTIONS,
-  notes: `docs/learn/measure.md has an example.
+  notes: `docs/learn/measure.md has examples.
 Exit codes: 0 everything was measured; 1 a run failed its expectations, or the
 program failed and values are blank; 2 bad input.`,
   run
@@ -88,7 +89,10 @@ function write(out: string, rows: readonly Measurement[], sizes: readonly number
     oneLine(row.notes.join(' '))
   ])
   writeOutput(join(out, 'measurements.csv'), [head, ...cells].map(csvLine).join(''))
-  const written = ['measurements.csv']
+  const hops = rows.flatMap(({ nodes, lookups }) => hopDistribution(lookups).map((line) => [nodes, ...line]))
+  const hopsTable = hops.length === 0 ? null : [['nodes', 'hops', 'lookups'], ...hops].map(csvLine).join('')
+  writeOutput(join(out, 'hops.csv'), hopsTable)
+  const written = ['measurements.csv', ...(hopsTable === null ? [] : ['hops.csv'])]
   for (const { field, file, title } of PLOTS) {
     const points = rows.flatMap((row): Point[] => (row[field] === null ? [] : [[row.nodes, row[field]]]))
     const series: Series[] = points.length === 0 ? [] : [{ name: 'your program', kind: 'ours', points }]

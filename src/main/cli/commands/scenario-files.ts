@@ -1,5 +1,6 @@
 /** Reads the scenario files that a command line names. */
 import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
+import { NO_PUTS_WARNING } from '../../../shared/model/load'
 import { TextError } from '../../../shared/util/text'
 import { unsupportedIn } from '../../programs/driver'
 import { type Level, numbered, OPTIONAL_NAMES, shippedLevels, withOptional } from '../../programs/levels'
@@ -23,6 +24,12 @@ export function readScenarios(files: readonly string[], isForProgram: boolean): 
     else scenarios.push({ file, scenario: read })
   }
   return scenarios.length === files.length ? scenarios : null
+}
+
+/** Warns once if any of these runs of a file has a load without puts. */
+export function warnOfLoads(file: string, runs: readonly { scenario: Scenario }[]): void {
+  if (runs.some(({ scenario }) => scenario.steps.some(({ load }) => load?.mix.put === 0)))
+    remark(shown(`warning: ${file}: ${NO_PUTS_WARNING}`, process.stderr))
 }
 
 /**

@@ -13,7 +13,7 @@ import { BUNDLE } from '../../startup/paths'
 import { writeNamed } from '../../util/write-whole'
 import { threadedHost } from '../../cluster/thread/worker-host'
 import { htmlOf, junitOf, type RunReport, textOf } from '../../scenario/report'
-import { readScenarios, type ScenarioFile } from './scenario-files'
+import { readScenarios, type ScenarioFile, warnOfLoads } from './scenario-files'
 import { playOnLab, playSimulated } from './scenario-run'
 import { shrunk } from './scenario-shrink'
 import { EXIT } from '../../startup/exit-codes'
@@ -43,6 +43,7 @@ async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<
   if (scenarios === null) return EXIT.badInput
   checkReportPath('--junit', junit, files)
   checkReportPath('--html', html, files)
+  for (const one of scenarios) warnOfLoads(one.file, [one])
   const seeded = scenarios.flatMap(({ file, scenario }) =>
     Array.from({ length: seeds }, (_, i) => ({ file, scenario: { ...scenario, seed: scenario.seed + i } }))
   )

@@ -14,7 +14,7 @@ test('every combination is made, with the last field changing fastest', () => {
 test.each([
   ['steps.0.hang=40,n2', [{ hang: '40' }, { hang: 'n2' }]],
   ['steps.0.hang=["n1","n2"],{"random":2}', [{ hang: ['n1', 'n2'] }, { hang: { random: 2 } }]],
-  ['steps.0.clear=true', [{ clear: true }]],
+  ['steps.0.after=5', [{ after: 5 }]],
   ['steps.0.expect.ring=ideal', [{ expect: { ring: 'ideal' } }]]
 ])('%s sets values of the right type', (text, steps) => {
   expect(combined(text).map(({ scenario }) => scenario.steps[0])).toMatchObject(steps)
@@ -27,6 +27,12 @@ test.each([
   [['settings.replicas=1,'], /^with settings.replicas=: settings.replicas: /],
   [['steps.2.after=1'], '--vary: steps is a list, numbered from 0 to 1: steps.2.after'],
   [['steps.0.hang.random=1'], '--vary: steps.0.hang has no fields: steps.0.hang.random'],
+  [
+    ['steps.0.crash.random=1'],
+    '--vary: steps.0 has no crash; paths count from 0, and it is in steps.1: steps.0.crash.random'
+  ],
+  [['steps.0.clear=true'], '--vary: steps.0 has no clear; add it to the file first: steps.0.clear'],
+  [['steps.0.crsh=n1'], /unknown field: "crsh"/],
   [['steps.1.crash.randm=1'], /^with steps.1.crash.randm=1: .*randm/],
   [
     ['nodes=8,2', 'steps.1.crash.random=4'],

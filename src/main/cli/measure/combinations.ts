@@ -5,6 +5,7 @@ import { readScenario } from '../../scenario/read'
 import { OptionError } from '../../startup/options'
 import { valueAt } from '../../util/any-case'
 import { ValidationError } from '../../util/commented-json'
+import { isAction } from './actions'
 
 /** A field of a scenario, and the values to try. */
 export interface Varied {
@@ -35,6 +36,7 @@ export function variedIn(scenario: Scenario, texts: readonly string[]): Varied[]
     const [, name, list] = /^([^=]+)=(.+)$/s.exec(text) ?? []
     if (name === undefined || list === undefined) throw new OptionError(`--vary is not PATH=VALUE,VALUE: ${text}`)
     const path = pathIn(scenario, name)
+    checkAddsNoAction(scenario, path)
     const values = valuesOf(list, typeof valueAt(scenario, path) === 'string')
     if (new Set(values.map(cellOf)).size < values.length) throw new OptionError(`--vary repeats a value: ${text}`)
     return { name, path, values }
@@ -58,6 +60,17 @@ function pathIn(scenario: Scenario, name: string): Varied['path'] {
     path.push(Array.isArray(parent) ? Number(step) : step)
   }
   return path
+}
+
+/** Messages count steps from 1 and paths from 0, so a path that is off by one would silently add a second action. */
+function checkAddsNoAction({ steps }: Scenario, path: Varied['path']): void {
+  const [list, index, field] = path
+  if (list !== 'steps' || typeof field !== 'string' || !isAction(field)) return
+  const having = steps.flatMap((step, i) => (field in step ? i : []))
+  if (having.includes(index as number)) return
+  const where = having.map((i) => `steps.${i}`).join(', ')
+  const advice = where === '' ? 'add it to the file first' : `paths count from 0, and it is in ${where}`
+  throw new OptionError(`--vary: steps.${index} has no ${field}; ${advice}: ${path.join('.')}`)
 }
 
 /** A list with quotes or brackets is JSON. Otherwise text needs no quotes, and an id such as `40` stays text. */

@@ -11,12 +11,13 @@ import { EXIT } from '../../startup/exit-codes'
 import { OptionError, wholeNumber } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { writeError } from '../../util/write-whole'
-import { readScenarios } from '../commands/scenario-files'
+import { readScenarios, warnOfLoads } from '../commands/scenario-files'
 import { writeOutput } from '../output-file'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, printLines, ProgressLine, remark } from '../terminal'
 import { type Combination, combinationsOf, settingWords, type Varied, variedIn } from './combinations'
-import { csvOf, meansOf, plotsOf, type Row } from './results'
+import { plotsOf } from './plots'
+import { csvOf, hopsCsvOf, meansOf, type Row } from './results'
 import type { MeasuredRun } from './run'
 
 const MAX_RUNS = 50_000
@@ -36,7 +37,12 @@ export async function measureScenario(file: string, flags: Flags): Promise<numbe
   const scenario = readScenarios([file], false)?.[0]?.scenario
   if (scenario === undefined) return EXIT.badInput
   const varied = variedIn(scenario, flags.vary ?? [])
-  const runs = runsOf({ ...scenario, seed: flags.seed ?? scenario.seed }, varied, flags)
+  const rival = (['seeds', 'seed'] as const).find((name) => flags[name] !== undefined)
+  if (rival !== undefined && varied.some(({ name }) => name === 'seed'))
+    throw new OptionError(`--vary seed lists the seeds, so it excludes --${rival}`)
+  const seeds = wholeNumber('seeds', flags.seeds, { least: 1, most: MAX_RUNS, fallback: 1 })
+  const runs = runsOf({ ...scenario, seed: flags.seed ?? scenario.seed }, varied, seeds)
+  warnOfLoads(file, runs)
   try {
     // Fail now, rather than after the runs.
     mkdirSync(flags.out, { recursive: true })
@@ -50,7 +56,11 @@ export async function measureScenario(file: string, flags: Flags): Promise<numbe
   const failed = rows.filter(({ failures }) => failures.length > 0)
   if (rows.length > 0) {
     // The files come first, because Ctrl+C also ends the reader of a pipe.
-    const files = [['measurements.csv', csvOf(varied, rows)] as const, ...plotsOf(varied, rows)]
+    const files = [
+      ['measurements.csv', csvOf(varied, rows)] as const,
+      ['hops.csv', hopsCsvOf(varied, rows)] as const,
+      ...plotsOf({ name: scenario.name, seeds }, varied, rows)
+    ]
     for (const [name, text] of files) writeOutput(join(flags.out, name), text)
     printLines(['Means over seeds:', ...meansOf(varied, rows)])
     if (failed[0] !== undefined)
@@ -68,8 +78,7 @@ export async function measureScenario(file: string, flags: Flags): Promise<numbe
 const nameOf = (varied: readonly Varied[], { cells, seed }: Row): string =>
   `with ${[settingWords(varied, cells), `seed ${seed}`].filter(Boolean).join(', ')}`
 
-function runsOf(base: Scenario, varied: readonly Varied[], flags: Flags): Combination[] {
-  const seeds = wholeNumber('seeds', flags.seeds, { least: 1, most: MAX_RUNS, fallback: 1 })
+function runsOf(base: Scenario, varied: readonly Varied[], seeds: number): Combination[] {
   const total = varied.reduce((product, { values }) => product * values.length, seeds)
   if (total > MAX_RUNS) throw new OptionError(`too many runs: ${count(total)} (limit ${count(MAX_RUNS)})`)
   return combinationsOf(base, varied).flatMap(({ cells, scenario }) => {

@@ -1,38 +1,65 @@
-/** The table, the means and the plots of a measured scenario. Pure. */
+/** The tables and the means of a measured scenario. Pure. */
 import { csvLine } from '../../../shared/formats/csv'
-import type { Figures } from '../../../shared/model/figures'
-import { type Series, svgOf } from '../../verify/paper/plot'
+import { hopDistribution } from '../../scenario/hops'
 import { table } from '../terminal'
-import { type Cell, cellOf, settingWords, type Varied } from './combinations'
-import type { MeasuredRun } from './run'
+import type { Cell, Varied } from './combinations'
+import type { MeasuredRun, RunFigures } from './run'
 
 export interface Row extends MeasuredRun {
   readonly cells: readonly Cell[]
   readonly seed: number
 }
 
-const FIGURES = [
+interface Column {
+  readonly field: keyof RunFigures
+  readonly column: string
+  readonly title: string
+  readonly unit: string
+  /** Default: 0. */
+  readonly decimals?: number
+  /** A line on the plot. */
+  readonly note?: string
+}
+
+const OF_TIME = {
+  decimals: 2,
+  note: 'The simulator charges nothing for CPU, so this shows only waiting for messages. For real rates, use the Load panel.'
+}
+
+/** New columns go last, because scripts may read the table by position. */
+export const COLUMNS: readonly Column[] = [
   { field: 'keysLost', column: 'keys_lost', title: 'Keys lost', unit: 'keys' },
   { field: 'keysMoved', column: 'keys_moved', title: 'Keys moved', unit: 'keys' },
   { field: 'pointersMs', column: 'pointers_ms', title: 'Time until the pointers are ideal', unit: 'ms' },
   { field: 'copiesMs', column: 'copies_ms', title: 'Time until the copies are complete', unit: 'ms' },
-  { field: 'calls', column: 'calls', title: 'Calls until the ring is repaired', unit: 'calls' }
-] as const
+  { field: 'calls', column: 'calls', title: 'Calls until the ring is repaired', unit: 'calls' },
+  { field: 'hops', column: 'hops', title: 'Hops per lookup', unit: 'hops', decimals: 2 },
+  {
+    field: 'imbalance',
+    column: 'imbalance',
+    title: 'Keys of the fullest machine',
+    unit: 'times the mean',
+    decimals: 2
+  },
+  { field: 'requestsPerSecond', column: 'requests_per_s', title: 'Throughput', unit: 'requests/s', ...OF_TIME },
+  { field: 'p50Ms', column: 'p50_ms', title: 'Median latency', unit: 'ms', ...OF_TIME },
+  { field: 'p99Ms', column: 'p99_ms', title: '99th percentile of latency', unit: 'ms', ...OF_TIME },
+  { field: 'failed', column: 'failed', title: 'Failed requests', unit: 'requests' },
+  { field: 'staleReads', column: 'stale_reads', title: 'Stale reads', unit: 'reads' }
+]
 
-/** An axis whose largest value is more than this many times its smallest is logarithmic. */
-const LOG_RATIO = 20
-
-const known = (rows: readonly Row[], field: keyof Figures): number[] =>
+/** The values of a figure that are not blank. */
+export const known = (rows: readonly Row[], field: keyof RunFigures): number[] =>
   rows.flatMap(({ figures }) => figures[field] ?? [])
 
 /** NaN for no values. */
-const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length
+export const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length
 
-/** Groups the rows by the values of their first `fields` varied fields. */
-function groupsOf(rows: readonly Row[], fields: number): { cells: Cell[]; rows: Row[] }[] {
+/** Groups the rows by the values of the varied fields with these indexes. */
+export function groupsOf(rows: readonly Row[], fields: readonly number[]): { cells: Cell[]; rows: Row[] }[] {
   const groups = new Map<string, { cells: Cell[]; rows: Row[] }>()
   for (const row of rows) {
-    const cells = row.cells.slice(0, fields)
+    const cells = row.cells.filter((_, i) => fields.includes(i))
     const group = groups.get(JSON.stringify(cells)) ?? { cells, rows: [] }
     group.rows.push(row)
     groups.set(JSON.stringify(cells), group)
@@ -40,62 +67,48 @@ function groupsOf(rows: readonly Row[], fields: number): { cells: Cell[]; rows: 
   return [...groups.values()]
 }
 
-/** One row for each run. Times are rounded to whole milliseconds. */
-export function csvOf(varied: readonly Varied[], rows: readonly Row[]): string {
+/** A table whose lines start with the varied values and the seed of their run. */
+function tableOf(
+  varied: readonly Varied[],
+  rows: readonly Row[],
+  heads: readonly string[],
+  linesOf: (row: Row) => (Cell | boolean | null)[][]
+): string {
   // The seed has a column anyway.
   const shown = <T>(cells: readonly T[]): T[] => cells.filter((_, i) => varied[i]?.name !== 'seed')
-  const head = [...shown(varied).map(({ name }) => name), 'seed', 'passed', ...FIGURES.map(({ column }) => column)]
-  const lines = rows.map(({ cells, seed, failures, figures }) => [
-    ...shown(cells),
-    seed,
-    failures.length === 0,
-    ...FIGURES.map(({ field }) => (figures[field] === null ? null : Math.round(figures[field])))
-  ])
-  return [head, ...lines].map(csvLine).join('')
+  const lines = rows.flatMap((row) => linesOf(row).map((line) => [...shown(row.cells), row.seed, ...line]))
+  return [[...shown(varied).map(({ name }) => name), 'seed', ...heads], ...lines].map(csvLine).join('')
 }
+
+/** One line for each run. */
+export const csvOf = (varied: readonly Varied[], rows: readonly Row[]): string =>
+  tableOf(varied, rows, ['passed', ...COLUMNS.map(({ column }) => column)], ({ failures, figures }) => [
+    [failures.length === 0, ...COLUMNS.map(({ field, decimals = 0 }) => rounded(figures[field], decimals))]
+  ])
+
+/** As text, because `csvLine` gives a fraction three decimals. */
+const rounded = (value: number | null, decimals: number): string | null =>
+  value === null ? null : String(Number(value.toFixed(decimals)))
+
+/** One line for each run and number of hops; null if no run has hops. */
+export const hopsCsvOf = (varied: readonly Varied[], rows: readonly Row[]): string | null =>
+  known(rows, 'hops').length === 0
+    ? null
+    : tableOf(varied, rows, ['hops', 'lookups'], ({ hops }) => hopDistribution(hops))
 
 /** The lines of a table with one row for each combination. */
 export function meansOf(varied: readonly Varied[], all: readonly Row[]): string[] {
-  const lines = groupsOf(all, varied.length).map(({ cells, rows }) => [
+  const columns = COLUMNS.filter(({ field }) => known(all, field).length > 0)
+  const lines = groupsOf(all, [...varied.keys()]).map(({ cells, rows }) => [
     ...cells,
     `${rows.filter(({ failures }) => failures.length === 0).length} of ${rows.length}`,
-    ...FIGURES.map(({ field, column }) => {
+    ...columns.map(({ field, column, decimals = 1 }) => {
       const values = known(rows, field)
-      const text = (values.length === 0 ? '-' : mean(values).toFixed(1)).padStart(Math.max(column.length, 7))
+      const text = (values.length === 0 ? '-' : mean(values).toFixed(decimals)).padStart(Math.max(column.length, 7))
       return values.length === 0 || values.length === rows.length
         ? text
         : `${text} (${values.length} of ${rows.length})`
     })
   ])
-  return table([...varied.map(({ name }) => name), 'passed', ...FIGURES.map(({ column }) => column.padStart(7))], lines)
-}
-
-/** The SVG of each figure by file name, or null if no run has that figure. Without `--vary`, the x axis is the seed. */
-export function plotsOf(varied: readonly Varied[], all: readonly Row[]): [file: string, svg: string | null][] {
-  const last = varied.at(-1)
-  const xOf = (row: Row): Cell => row.cells.at(-1) ?? row.seed
-  const xs = last?.values.map(cellOf) ?? all.map(xOf)
-  const isNumeric = xs.every((x) => typeof x === 'number')
-  const ticks = isNumeric ? xs.sort((a, b) => a - b) : xs.map((_, i) => i)
-  const [least = 0, most = 0] = [ticks[0], ticks.at(-1)]
-  const log = last !== undefined && least > 0 && most > LOG_RATIO * least
-  const axis = { label: last?.name ?? 'seed', ticks, log, ...(!isNumeric && { names: xs.map(String) }) }
-  const lines = groupsOf(all, Math.max(0, varied.length - 1)).map(({ cells, rows }) => ({
-    name: settingWords(varied, cells) || 'all runs',
-    points: xs.map((x) => rows.filter((row) => xOf(row) === x))
-  }))
-  return FIGURES.map(({ field, column, title, unit }) => {
-    if (known(all, field).length === 0) return [`${column}.svg`, null]
-    const series = lines.map(({ name, points }): Series => {
-      const values = points.map((rows) => known(rows, field))
-      return {
-        name,
-        kind: 'varied',
-        points: values.map((ys, i) => [ticks[i] as number, mean(ys)]),
-        spread: values.map((ys) => [Math.min(...ys), Math.max(...ys)])
-      }
-    })
-    const yLabel = last === undefined ? unit : `${unit} (mean and range over seeds)`
-    return [`${column}.svg`, svgOf({ title, x: axis, yLabel, legend: 'below', series })]
-  })
+  return table([...varied.map(({ name }) => name), 'passed', ...columns.map(({ column }) => column.padStart(7))], lines)
 }

@@ -115,6 +115,7 @@ export class LoadRun {
       p99Ms: quantile(sorted, 0.99),
       errors: { ...errors },
       staleReads,
+      ...(this.#options.mix.put === 0 && { withoutPuts: true }),
       verdict
     }
   }

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import type { WorkloadView } from '../../../shared/model/load'
+import { NO_PUTS_WARNING, type WorkloadView } from '../../../shared/model/load'
 import { count, millis } from '../../../shared/util/words'
 import { Card } from '../statistics/statistics-tab'
 import { secondsCard } from '../statistics/use-cards'
@@ -67,6 +67,7 @@ function Figures({ workload }: { workload: WorkloadView }) {
         ))}
       </dl>
       <LoadVerdict workload={workload} />
+      {workload.withoutPuts === true ? <p className="load-verdict hint">{NO_PUTS_WARNING}</p> : null}
     </section>
   )
 }

@@ -154,6 +154,8 @@ export const workloadView = z.strictObject({
   errors: z.record(z.string(), count),
   /** Reads, detected during the run, that missed a write acknowledged before they began. */
   staleReads: count,
+  /** Set if the load's mix has no puts. */
+  withoutPuts: z.literal(true).optional(),
   /**
    * The result of the linearizability check; `wrongReads` are reads that no order of the operations explains. Null
    * before the check, and if there was nothing to check. No wrong read is a pass only if `unjudgedWords` returns null.
