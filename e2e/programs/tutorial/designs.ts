@@ -1,6 +1,5 @@
 /** Right programs of other designs, as edits of the tutorial's node. Each must pass the levels that cost points. */
 import type { Edit } from '../wrong/mistakes'
-import { RELEASED } from './node'
 
 const added = (source: string): Edit => ['# Plumbing.', `${source}\n\n\n# Plumbing.`]
 const NO_REPLICAS: Edit = ['    replicate()\n', '']
@@ -69,7 +68,6 @@ async def call(dest, type, /, **fields):
 /** `lacks` lists the optional levels that a design does not implement. */
 export const DESIGNS: { name: string; edits: Edit[]; lacks?: string[] }[] = [
   { name: 'the tutorial', edits: [] },
-  { name: 'the tutorial of 0.4.0', edits: RELEASED },
   { name: 'a node whose requests wait for a lock that stabilization holds', edits: DEFERRALS.lock },
   { name: 'a node that queues its calls, and sends one at a time to each peer', edits: DEFERRALS.queue },
   { name: 'a node whose writes and deletes wait for its next tick', edits: DEFERRALS.tick },

@@ -39,9 +39,7 @@ export const HARMLESS: Record<string, string[]> = {
   'A node has no copy of a key with its own id.': [
     "promote: up_to(entry['id'], node.predecessor, node.id) => (between(entry['id'], node.predecessor, node.id))"
   ],
-  'The tutorial of 0.4.0 does the same, so no level may fail it. It can undo a change on two nodes, or just before a leave.':
-    [
-      'predecessor_leaves: node.copies = {} => pass',
-      "replicate: if successor != node.id: => send(successor, 'copy', predecessor=node.predecessor, entries=node.store)"
-    ]
+  'It can undo only a delete in the last round before a leave, which no level sends.': [
+    'predecessor_leaves: node.copies = {} => pass'
+  ]
 }

@@ -1,6 +1,7 @@
 /** Wrong programs that only a level's situations expose, as edits of the tutorial's node. */
 import type { Edit } from '../wrong/mistakes'
 import { DEFERRALS } from './designs'
+import { RELEASED } from './node'
 
 const wrong = (level: number, name: string, text: RegExp, ...edits: Edit[]) => ({ level, name, text, edits })
 const NO_REPLICAS: Edit = ['    replicate()\n', '']
@@ -27,6 +28,8 @@ const MERGES_REPLICAS: Edit = [
   '    node.copies = {key: entry for key, entry in node.copies.items() if not up_to(entry["id"], after, src)}\n',
   ''
 ]
+
+const UNDONE_OVERWRITE = /was written later\..* (\w+) sent it to \1 in `copy`.* sends to itself/
 
 const FIND_OWNER = 'async def find_owner(id):\n'
 const claims = (condition: string): Edit => [FIND_OWNER, `${FIND_OWNER}    if ${condition}:\n        return node.id\n`]
@@ -359,6 +362,14 @@ async def hand_over():`
       '"copy", predecessor=node.predecessor, entries=node.store',
       '"copy", predecessor=node.predecessor, entries={k: e for k, e in node.store.items() if "left" not in e}'
     ]
+  ),
+  wrong(5, 'follows the tutorial of 0.4.0, and undoes an overwrite in a join', UNDONE_OVERWRITE, ...RELEASED),
+  wrong(8, 'follows the tutorial of 0.4.0, and undoes an overwrite in a leave', UNDONE_OVERWRITE, ...RELEASED),
+  wrong(
+    9,
+    'follows the tutorial of 0.4.0, and undoes a delete',
+    /although it was deleted\. After the delete, (\w+) sent it to \1 in `copy`.* sends to itself/,
+    ...RELEASED
   ),
   wrong(10, 'keeps the copies of a deleted key', /although it was deleted\. .* still had a copy/, MERGES_REPLICAS)
 ]

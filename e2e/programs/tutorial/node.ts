@@ -29,7 +29,7 @@ export const PLAIN_JAVASCRIPT = read(ROOT, 'resources/starters/node.mjs').replac
 export const tutorialNode = (name: string, ...edits: Edit[]): string =>
   folderWith(name, 'node.py', applyEdits(name, inStarter(), edits))
 
-/** Edits that give the node of the tutorial of 0.4.0. Students have written it, so it must keep passing. */
+/** Edits that give the node of the tutorial of 0.4.0, which copies keys to itself and then restores their old values. */
 export const RELEASED: Edit[] = [
   [
     `    reply = await call(successor, "neighbors")

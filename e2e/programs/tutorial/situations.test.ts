@@ -27,7 +27,9 @@ const SAMPLE = [
   'merges the keys of a node that leaves before a call, and stores them after it',
   'ignores a delete while it has no predecessor',
   'acknowledges a delete that failed',
-  'hands over the record of a delete that a write has undone'
+  'hands over the record of a delete that a write has undone',
+  'follows the tutorial of 0.4.0, and undoes an overwrite in a join',
+  'follows the tutorial of 0.4.0, and undoes a delete'
 ]
 
 /** Plays a teacher's level on the tutorial's node. */

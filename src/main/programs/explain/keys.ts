@@ -20,6 +20,8 @@ const ALONE_HINT = 'A node alone owns every key, and serves it from its own stor
 
 const OWNERSHIP_HINT = 'A node should serve a key only while it knows that it owns it.'
 const TOMBSTONE_HINT = 'If nodes remember which keys were deleted, a later write must remove that record.'
+const OWN_COPY_HINT =
+  'On a small ring, a node is in its own successor list. A copy that it sends to itself can undo a later change.'
 const ABSENT_HINT = 'The starters name that code `KEY_ABSENT`, or `KeyAbsent` in Go.'
 const CONCURRENCY_HINT = 'A node serves several requests at once. Keep the state of each apart.'
 
@@ -131,14 +133,16 @@ function notDeleted(evidence: Evidence, read: ClientRequest, deletion: ClientReq
       text: `${opening} ${historyText(evidence, history)} ${server} still had a copy.`
     }
   const isLocal = back === undefined && server === deletion.owner
-  const ignored = isLocal ? ignoredChange(evidence, deletion) : null
+  const ignored = isLocal ? ignoredChange(evidence, deletion, read) : null
   if (ignored !== null) return { ...found, step: undefined, ...ignored, text: `${opening} ${ignored.text}` }
   return {
     ...found,
     step: back ?? servedBy(deletion),
     hint: isLocal
       ? 'Remove the key from the store, whatever its value.'
-      : 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
+      : back !== undefined && back.received.src === back.node
+        ? OWN_COPY_HINT
+        : 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
     text: `${opening} ${back === undefined ? `The delete reached ${deletion.owner}, and the read was served by ${server}` : `After the delete, ${moved(back)}`}.`
   }
 }
@@ -322,9 +326,16 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
   const hasJoinedSince = evidence.node(owner).startedAtMs > lastRight.call.startedMs || !lastRight.wasIdeal
   if (hasJoinedSince && holder !== owner && arrival === undefined)
     return notHandedOver(evidence, read, write, change?.to === owner ? change.from : holder, between)
+  const value = valueOf(read)
+  const own = moves.find(
+    ({ node, received }) =>
+      node === owner && received.src === owner && typeof value === 'string' && mentions(received.body, value)
+  )
+  if (own !== undefined) return { step: own, hint: OWN_COPY_HINT, text: `With the old value, ${moved(own)}.` }
   if (move !== undefined && move.node !== owner)
     return { rule: 'key-moved-away', step: move, hint: KEEP_HINT, text: `It belongs to ${owner}, but ${moved(move)}.` }
-  const dropped = valueOf(read) === null ? droppedKey(evidence, write, read, arrival?.atMs ?? endOf(lastRight)) : null
+  const mayBeDropped = value === null || move === undefined
+  const dropped = mayBeDropped ? droppedKey(evidence, write, read, arrival?.atMs ?? endOf(lastRight)) : null
   if (dropped !== null) return dropped
   if (move !== undefined && holder === owner)
     return {
@@ -340,7 +351,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
     }
   if (!hasKnownServer(write)) return unknown
   const denied = valueOf(read) === null ? deniedKey(evidence, read, lastRight) : null
-  const unserved = denied ?? (lastRight === write ? ignoredChange(evidence, write) : null)
+  const unserved = denied ?? (lastRight === write ? ignoredChange(evidence, write, read) : null)
   if (unserved !== null) return unserved
   return {
     ...(valueOf(read) === null ? {} : { step: servedBy(write) }),

@@ -2,7 +2,7 @@
 import { plural } from '../../../shared/util/words'
 import { isForKey } from '../hold'
 import { type ClientRequest, type Evidence, hasFailed } from '../judge/evidence'
-import { changeBefore, mentions, servedBy } from '../judge/requests'
+import { changeBefore, endOf, mentions, servedBy, valueOf } from '../judge/requests'
 import { isReply, type Message } from '../protocol'
 import type { Call, Step } from '../ring'
 import { type KeyCause, keysAdded } from './finding'
@@ -35,7 +35,7 @@ const endsTransfer = (evidence: Evidence, { received, call }: Step): boolean =>
 const isHandOver = (evidence: Evidence, step: Step): boolean =>
   -keysAdded(step) === keysIn(evidence, [step.call?.message ?? step.received, ...step.sent])
 
-/** The step in which the owner removed the key, from `sinceMs` on; null if none shows it. */
+/** The step in which the owner removed the key or put its old value back, from `sinceMs` on; null if none shows it. */
 export function droppedKey(
   evidence: Evidence,
   write: ClientRequest,
@@ -46,8 +46,10 @@ export function droppedKey(
   const steps = evidence
     .stepsOf(owner, sinceMs)
     .filter((one) => !isForKey(one.trace) && keysAdded(one) !== 0 && !isHandOver(evidence, one))
-  const wasStored = write.steps.some((one) => keysAdded(one) > 0)
-  const step = steps.find((one) => keysAdded(one) < 0) ?? steps.find((one) => wasStored && spansWrite(one, write))
+  const isAbsent = valueOf(read) === null
+  const wasStored = !isAbsent || write.steps.some((one) => keysAdded(one) > 0)
+  const deletion = steps.find((one) => isAbsent && keysAdded(one) < 0)
+  const step = deletion ?? steps.find((one) => wasStored && spansWrite(one, write))
   if (step === undefined) return null
   const change = keysAdded(step) < 0 ? `deleted ${plural(-keysAdded(step), 'key')}` : 'changed its store'
   const found = { rule: 'key-dropped', step, text: `Its owner, ${owner}, ${change} ${trigger(step)}.` }
@@ -72,10 +74,12 @@ function missingPredecessor(evidence: Evidence, { before: { predecessor } }: Ste
 }
 
 /** A write or delete that the owner seems to have ignored for lack of a predecessor, or postponed for a hand-over. */
-export function ignoredChange(evidence: Evidence, change: ClientRequest): KeyCause | null {
+export function ignoredChange(evidence: Evidence, change: ClientRequest, read: ClientRequest): KeyCause | null {
   const step = servedBy(change)
   if (step?.node !== change.owner || change.steps.some((one) => keysAdded(one) !== 0)) return null
-  const count = step.before.keys === null ? '' : ', and its count of keys did not change'
+  // An overwrite never changes the count.
+  const isOverwrite = change.type === 'write' && changeBefore(evidence, change)?.type === 'write'
+  const count = step.before.keys === null || isOverwrite ? '' : ', and its count of keys did not change'
   const found = (state: string, hint: string): KeyCause => {
     const text = `Its owner, ${step.node}, acknowledged the ${change.type} while ${state}${count}.`
     return { rule: `ignored-${change.type}`, step, text, hint }
@@ -85,9 +89,8 @@ export function ignoredChange(evidence: Evidence, change: ClientRequest): KeyCau
   const isOpen = ({ trace, startedMs, endedMs = Infinity }: Call): boolean =>
     !isForKey(trace) && startedMs <= step.atMs && step.atMs < endedMs
   const open = evidence.callsOf(step.node).find((one) => isOpen(one) && keysIn(evidence, [one.message]) > 0)
-  // An overwrite never changes the count.
-  const isOverwrite = change.type === 'write' && changeBefore(evidence, change)?.type === 'write'
-  if (open === undefined || count === '' || isOverwrite) return null
+  // Without a count, only a read that missed the change during the same call shows that it was postponed.
+  if (open === undefined || (count === '' && (open.endedMs ?? Infinity) < endOf(read))) return null
   return found(
     `its ${code(open.message.body.type)} to ${open.message.dest} was open`,
     `Acknowledge a ${change.type} only once a read would show it. A node that postpones one must postpone the reply too.`

@@ -8,7 +8,7 @@ import type { ProgramDriver } from '../driver'
 import { isForKey } from '../hold'
 import { isBinding, judgeTransientAnswer } from '../judge/answers'
 import type { ClientRequest, Evidence } from '../judge/evidence'
-import { hasSucceeded } from '../judge/requests'
+import { hasSucceeded, isChange } from '../judge/requests'
 import type { Violation } from '../judge/violation'
 import type { Step } from '../ring'
 import { type Request, sendRequest } from './requests'
@@ -31,12 +31,15 @@ export interface ProberDeps {
   readonly fail: (violation: Violation | null) => void
 }
 
+/** A `write` has a new key, and an `overwrite` one that is stored. */
+type ProbeType = Request['type'] | 'overwrite'
 /** The requests that each probe sends. With `read-back`, a read follows each acknowledged write or delete at once. */
-export type ProbeTypes = readonly (Request['type'] | 'read-back')[]
+export type ProbeTypes = readonly (ProbeType | 'read-back')[]
 
 interface Probe extends Request {
   readonly from: Id
   readonly owner: Id
+  readonly isOverwrite?: boolean
 }
 
 /** What the probes leave to be checked once the ring has settled. */
@@ -50,12 +53,12 @@ export interface ProbeResults {
 /** Probes one change of a ring's members. */
 export class Prober {
   readonly #deps: ProberDeps
-  readonly #types: readonly Request['type'][]
+  readonly #types: readonly ProbeType[]
   readonly #readsBack: boolean
   /** The key that is read and looked up, by its owner. */
   readonly #stored = new Map<Id, string>()
-  /** The keys that a probe may delete, by their owner. */
-  readonly #deletable = new Map<Id, string[]>()
+  /** The keys that a probe may overwrite or delete, by their owner. */
+  readonly #changeable = new Map<Id, string[]>()
   readonly #acknowledged = new Map<string, { value: string | null; owner: Id }>()
   readonly #failed = new Map<string, Probe>()
   /** The nodes that another has taken for crashed. Their successors may have served their keys meanwhile. */
@@ -64,6 +67,7 @@ export class Prober {
   readonly #probed = new Set<string>()
   readonly #keyPrefix: string
   #keys = 0
+  #values = 0
 
   constructor(deps: ProberDeps, types: ProbeTypes) {
     this.#deps = deps
@@ -72,13 +76,14 @@ export class Prober {
     this.#keyPrefix = `probe:${deps.evidence.requests.length}.`
   }
 
-  /** Chooses a key of each live node. The caller must write them before the change begins. */
+  /** Chooses a key to read and a key to change at each live node. The caller must write them before the change begins. */
   chooseKeys(): [key: string, value: string][] {
     return this.#deps.evidence.liveIds().flatMap((owner) => {
-      const key = this.#newKey(owner)
-      if (key === null) return []
-      this.#stored.set(owner, key)
-      return [[key, `value of ${key}`]]
+      const [stored, changeable] = [this.#newKey(owner), this.#newKey(owner)]
+      if (stored === null || changeable === null) return []
+      this.#stored.set(owner, stored)
+      this.#changeable.set(owner, [changeable])
+      return [stored, changeable].map((key): [string, string] => [key, `value of ${key}`])
     })
   }
 
@@ -130,20 +135,24 @@ export class Prober {
     return [...this.#stored.keys()].filter((id) => this.#deps.evidence.node(id).state === 'running')
   }
 
-  /** A write gets a new key, because the tutorial of 0.4.0 can undo an overwrite on a ring of two nodes. */
   #probesAt(from: Id, owners: readonly Id[]): Probe[] {
     const { evidence, driver } = this.#deps
-    const keyFor = (type: Request['type'], owner: Id): string | null | undefined => {
+    const keyFor = (type: ProbeType, owner: Id): string | null | undefined => {
       if (type === 'write') return this.#newKey(owner)
-      const stored = this.#stored.get(owner)
-      if (type === 'delete') return evidence.isLive(owner) ? this.#deletable.get(owner)?.shift() : stored
-      const hasMoved = stored !== undefined && evidence.isLive(owner) && evidence.ownerOf(driver.hash(stored)) !== owner
-      return hasMoved ? null : stored
+      if (!evidence.isLive(owner)) return type === 'overwrite' ? null : this.#stored.get(owner)
+      const changesKey = type === 'overwrite' || type === 'delete'
+      const key = changesKey ? this.#changeable.get(owner)?.shift() : this.#stored.get(owner)
+      return key !== undefined && evidence.ownerOf(driver.hash(key)) === owner ? key : null
     }
     return owners.flatMap((owner) =>
-      this.#types.flatMap((type) => {
+      this.#types.flatMap((type): Probe[] => {
         const key = keyFor(type, owner)
-        return key == null ? [] : [{ type, key, value: `value of ${key}`, from, owner }]
+        if (key == null) return []
+        if (type === 'overwrite')
+          return [
+            { type: 'write', key, value: `new value ${++this.#values} of ${key}`, from, owner, isOverwrite: true }
+          ]
+        return [{ type, key, value: `value of ${key}`, from, owner }]
       })
     )
   }
@@ -166,10 +175,16 @@ export class Prober {
   async #probe(probes: readonly Probe[]): Promise<void> {
     const { lab, evidence } = this.#deps
     let isDone = false
+    const send = async (probe: Probe): Promise<void> => {
+      const { key, from, owner } = probe
+      // An overwrite would hide that the previous one was undone.
+      if (probe.isOverwrite === true) await this.#send({ type: 'read', key, from, owner }, false)
+      if (!(await this.#send(probe, true))) await this.#send(probe, false)
+    }
     const exchange = async (): Promise<void> => {
       // The lab refuses a request to a node until it has learned that the node has joined.
       await lab.callHost('sync', {})
-      await Promise.all(probes.map(async (probe) => (await this.#send(probe, true)) || this.#send(probe, false)))
+      await Promise.all(probes.map(send))
     }
     const exchanged = exchange().finally(() => (isDone = true))
     await Promise.all([exchanged, evidence.ring.hold.during(() => this.#awaitProgress(() => isDone))])
@@ -199,16 +214,18 @@ export class Prober {
     const isOwn = (one: ClientRequest): boolean => one.type === type && one.id === id && one.call.message.dest === from
     const request = evidence.requests.slice(length).find((one) => isOwn(one) && (type === 'lookup' || one.key === key))
     if (request === undefined) return true
-    if (type === 'delete') this.#acknowledged.delete(key)
+    if (isChange(request)) this.#acknowledged.delete(key)
     if (!hasSucceeded(request)) this.#failed.set([type, from, owner].join(), probe)
     // The rules of every level still judge a request whose owner has crashed.
     if (request.owner !== owner) return hasSucceeded(request)
     fail(judgeTransientAnswer(evidence, request))
     if (!hasSucceeded(request)) return false
-    if (type === 'lookup' || type === 'read' || !isBinding(evidence, request)) return true
+    if (!isChange(request) || !isBinding(evidence, request)) return true
     this.#acknowledged.set(key, { value: type === 'write' ? (probe.value ?? '') : null, owner })
-    // A write that failed may still take effect, and undo a delete.
-    if (type === 'write' && isFirst) this.#deletable.set(owner, [...(this.#deletable.get(owner) ?? []), key])
+    // An overwrite takes no new key, because it could hide that the key was lost.
+    const isReusable = probe.isOverwrite === true || (type === 'write' && this.#types.includes('delete'))
+    // A write that failed may still take effect, and undo a later change.
+    if (isReusable && isFirst) this.#changeable.set(owner, [...(this.#changeable.get(owner) ?? []), key])
     if (this.#readsBack) await this.#send({ type: 'read', key, from, owner }, false)
     return true
   }
