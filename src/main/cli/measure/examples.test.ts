@@ -42,7 +42,7 @@ test.each([
   [4, 8],
   [16, 3]
 ])('%i virtual nodes balance the keys as random ids do', async (virtualNodes, seeds) => {
-  const { nodes, keys } = example('balance') as { nodes: number; keys: number }
+  const { nodes, keys } = example('virtual-nodes') as { nodes: number; keys: number }
   expect(keys / nodes).toBeGreaterThanOrEqual(100)
   const random = new SeededRandom('balance')
   const drawn = Array.from({ length: 500 }, () => drawnImbalance(nodes, virtualNodes, keys, random))
@@ -57,7 +57,7 @@ test.each([
 })
 
 test('`one` has stale reads and `quorum` has none, but is slower', async () => {
-  const runs = await runsOf('consistency', 'settings.replicas=3,5', 'settings.consistency=one,quorum')
+  const runs = await runsOf('stale-reads', 'settings.replicas=3,5', 'settings.consistency=one,quorum')
   const [one3, quorum3, one5, quorum5] = runs.map(({ figures }) => figures)
   for (const [one, quorum] of [
     [one3!, quorum3!],
@@ -75,6 +75,6 @@ test('the manual shows the shipped files', () => {
   })
   const shown = [...textOf('docs/learn/measure.md').matchAll(/```jsonc\n([^`]+)```/g)]
   expect(shown.map(([, text]) => essentials(readScenario(text!)))).toEqual(
-    ['crashes', 'hops', 'balance', 'consistency'].map((name) => essentials(example(name)))
+    ['crashes', 'hops', 'virtual-nodes', 'stale-reads'].map((name) => essentials(example(name)))
   )
 })
