@@ -49,7 +49,7 @@ test.each([
   const expected = mean(drawn)
   const standardError = Math.sqrt(mean(drawn.map((one) => (one - expected) ** 2)) / seeds)
   const runs = await runsOf(
-    'balance',
+    'virtual-nodes',
     `places=${virtualNodes}`,
     `seed=${Array.from({ length: seeds }, (_, i) => i + 1)}`
   )
