@@ -132,7 +132,8 @@ export class Blackouts {
     if (slot.node === null && !isEmpty) return void this.#start(slot)
     // A node that still runs must be stopped first, unless it answers.
     const isReplaced = why === 'other-folder' && this.#faults.isCalm
-    const isOver = slot.node === null || isReplaced || (!slot.hasDisk && slot.ref.address !== node.address)
+    const hasMovedWithoutIt = (!slot.hasDisk || this.#lost.has(slot)) && slot.ref.address !== node.address
+    const isOver = slot.node === null || isReplaced || hasMovedWithoutIt
     if (!isOver) return
     world.log(`the operator declares ${node.address} gone at ${name(at)}`)
     at.node?.restart?.declareGoneAt({ address: node.address, confirm: true }).catch((cause: unknown) => {
