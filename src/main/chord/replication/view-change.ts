@@ -258,7 +258,9 @@ class Run {
     const { replica } = this.#deps
     const request = { view: this.view, from: replica.incarnation, ballot: this.#ballot }
     const reply = await this.#callUntilAnswered(member, 'prepare', request, () => this.#state.phase === 'preparing')
-    if (reply === null || this.#isOver || !this.#checkGranted(reply.answer)) return
+    if (reply === null || this.#isOver) return
+    // A refusal from another incarnation proves the member dead, and no probe will report that again.
+    if (!this.#checkGranted(reply.answer)) return this.checkDeadMembers()
     const { accepted, ceilingMs } = reply
     this.#apply({ type: 'promised', from: member, accepted, ceilingMs })
   }
