@@ -13,7 +13,7 @@ export const EXIT = {
   crashed: 4,
   /** `machines`: this system cannot create the hosts. */
   notHere: 4,
-  /** A second Ctrl+C, or a first one when there is nothing to shut down. */
+  /** Ctrl+C during a shutdown, or when there is nothing to shut down. */
   interrupted: 130,
   /** The reader of the output has gone: 128 + SIGPIPE, as shells report it. */
   unread: 141

@@ -37,7 +37,7 @@ function callersWith(files: Partial<Record<string, string | Error>>): Callers {
   return new Callers()
 }
 
-describe.skipIf(endianness() === 'BE')('the caller', () => {
+describe.skipIf(process.platform !== 'linux' || endianness() === 'BE')('the caller', () => {
   test('is found where /proc shows only processes', async () => {
     expect(await callersWith({ tcp: ACCEPTED + row(CLIENT, SERVER, 1234) }).of(SOCKET)).toBe(1234)
     expect(log).not.toHaveBeenCalled()

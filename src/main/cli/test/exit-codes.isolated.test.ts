@@ -53,7 +53,7 @@ test.each([
   ['did not heal', EXIT_OF.liveness],
   ['the code under test crashed', EXIT_OF.crash],
   ['cannot create the hosts', EXIT.notHere],
-  ['A second Ctrl+C', EXIT.interrupted],
+  ['Ctrl+C during a shutdown', EXIT.interrupted],
   ['pipe was closed', EXIT.unread]
 ])('"%s" is listed under %i', (words, code) => {
   expect(codesOf(words)).toEqual([code])
