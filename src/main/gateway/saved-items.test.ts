@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -30,10 +30,10 @@ test('changes are merged field by field, and nothing else is stored', async () =
 
 test('a lab waits while another one writes, and keeps its results', async () => {
   const lock = join(folder, 'lessons.json.lock')
-  mkdirSync(lock)
+  writeFileSync(lock, '')
   const waiting = exchange({ [PROGRESS_KEY]: resultsOf('Ben') })
   writeFileSync(join(folder, 'lessons.json'), JSON.stringify(resultsOf('Ada')))
-  rmSync(lock, { recursive: true })
+  rmSync(lock)
   await waiting
   expect((await exchange()).items[PROGRESS_KEY]).toEqual({
     learner: 'Ben',
@@ -43,7 +43,7 @@ test('a lab waits while another one writes, and keeps its results', async () => 
 })
 
 test('the lock of a lab that was killed is taken over', async () => {
-  mkdirSync(join(folder, 'lessons.json.lock'))
+  writeFileSync(join(folder, 'lessons.json.lock'), '')
   utimesSync(join(folder, 'lessons.json.lock'), 0, 0)
   expect((await exchange({ [PROGRESS_KEY]: resultsOf('Ada') })).problems).toEqual({})
   expect(readdirSync(folder)).toEqual(['lessons.json'])

@@ -1,5 +1,5 @@
 /** Keeps a browser's lesson results and preferences in the settings folder, which several labs may share. */
-import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs'
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
@@ -77,19 +77,19 @@ async function whileLocked<T>(folder: string, file: string, work: () => T): Prom
   for (;;) {
     try {
       makePrivateFolders(folder)
-      mkdirSync(lock)
+      writeFileSync(lock, '', { flag: 'wx' })
       break
     } catch (cause) {
       const { code, path = '' } = cause as NodeJS.ErrnoException
       if (code !== 'EEXIST' || !path.endsWith('.lock')) throw writeError(file, cause)
     }
     const lockedAtMs = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()
-    if (Math.abs(Date.now() - lockedAtMs) > STALE_LOCK_MS) rmSync(lock, { recursive: true, force: true })
+    if (Math.abs(Date.now() - lockedAtMs) > STALE_LOCK_MS) rmSync(lock, { force: true })
     else await sleep(LOCK_RETRY_MS)
   }
   try {
     return work()
   } finally {
-    rmSync(lock, { recursive: true, force: true })
+    rmSync(lock, { force: true })
   }
 }

@@ -25,7 +25,7 @@ import {
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { FolderFailure, LabFailure } from '../protocol/failure'
-import { discardUnusedRing, foreignFilesIn, nodeFoldersIn, unlistedNodes } from './unlisted-nodes'
+import { foldersOfUnusedRing, foreignFilesIn, nodeFoldersIn, unlistedNodes } from './unlisted-nodes'
 import { asFailure, unusable } from './failures'
 import { type Manifest, openManifest } from './manifest'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
@@ -74,7 +74,8 @@ export class DataFolder {
       if (manifest.isNew) data.#unparkUnlisted()
       await data.#clearReplaced(manifest)
       await data.finishReset()
-      if (manifest.isNew) await discardUnusedRing(folder)
+      if (manifest.isNew)
+        for (const unused of await foldersOfUnusedRing(folder)) rmSync(unused, { recursive: true, force: true })
       await data.#compare(manifest)
       return data
     } catch (cause) {

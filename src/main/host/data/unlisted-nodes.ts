@@ -1,5 +1,5 @@
 /** Finds what a data folder holds beyond its manifest: unlisted nodes, or files that do not belong to a lab. */
-import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Id, idSpace, isId } from '../../../shared/ring/ids'
 import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
@@ -44,12 +44,12 @@ export async function unlistedNodes(
   return nodes.length === 0 ? null : { nodes, bits: bits ?? (await bitsOf(folder, ids)) }
 }
 
-/** Deletes the node folders if all of them open and hold nothing, as after a first start that was killed. */
-export async function discardUnusedRing(folder: string): Promise<void> {
+/** The node folders if all of them open and hold nothing, as after a first start that was killed; otherwise none. */
+export async function foldersOfUnusedRing(folder: string): Promise<string[]> {
   const nodes = join(folder, 'nodes')
   const ids = nodeFoldersIn(nodes)
-  for (const id of ids) if (!(await holdsNothing(join(nodes, id), id).catch(() => false))) return
-  for (const id of ids) rmSync(join(nodes, id), { recursive: true, force: true })
+  for (const id of ids) if (!(await holdsNothing(join(nodes, id), id).catch(() => false))) return []
+  return ids.map((id) => join(nodes, id))
 }
 
 /** Several id widths have the same number of hex digits. The id of a stored key shows which one applies. */
