@@ -88,7 +88,9 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   protected onBatch(batch: HostBatch, missed: number, seen: Partial<NodeView>): void {
     if (this.isClosed || this.view === null) return
     const { id } = this.view
-    const node = batch.nodes.at(-1)
+    const last = batch.nodes.at(-1)
+    // The reply to a leave can overtake the node's last batch.
+    const node = this.view.state === 'left' && last?.state === 'leaving' ? undefined : last
     this.reportedState = node?.state ?? this.reportedState
     if (node !== undefined) this.view = { ...node, ...seen }
     const atMs = this.options.atMs()
