@@ -2,7 +2,7 @@
 import type { SocketToWindow } from '../../src/shared/api/connection'
 import { steadyDelay } from '../../src/shared/model/fault'
 import { cutPlaceholders } from '../window/cut'
-import { RING_8 } from '../window/ring'
+import { RING_8, RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'
 
 const SIZES = [
@@ -23,6 +23,26 @@ test.describe('on a phone', () => {
     await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from('red') })
     await expect(form).toContainText(name)
     for (const button of ['Cancel', 'Remove the file']) await expect(win.button(button)).toBeInViewport({ ratio: 1 })
+  })
+
+  test.describe('with 16 nodes', () => {
+    test.use({ ring: RING_16 })
+
+    test('the labels of Keys per node do not overlap', async ({ win, page }) => {
+      await win.showTab('Statistics')
+      const labels = page.getByRole('region', { name: 'Keys per node' }).locator('.bar-label:visible')
+      await expect(labels.first()).toBeVisible()
+      const boxes = await labels.evaluateAll((all) =>
+        all.map((label) => {
+          const text = document.createRange()
+          text.selectNodeContents(label)
+          const { left, right } = text.getBoundingClientRect()
+          return { left, right }
+        })
+      )
+      expect(boxes.length).toBeGreaterThanOrEqual(8)
+      expect(boxes.filter(({ left }, i) => left < (boxes[i - 1]?.right ?? 0))).toEqual([])
+    })
   })
 })
 
