@@ -334,7 +334,9 @@ function stayingWords({ keys }: Narration): string {
     : `${names} is outside the range, and stays with ${nodeLabel(only.owner)}.`
 }
 
-function lossWords({ holders, firstMembers, keys, lostKeys = 0 }: Narration): string {
+function lossWords({ holders, firstMembers, keys, lostKeys = 0, nodes }: Narration): string {
+  const onDisk = holders.filter((id) => nodes.some((node) => node.id === id && node.hasSavedKeys === true))
+  if (onDisk.length > 0) return `${nodesListed(onDisk)} still ${verb(onDisk.length, 'have', 'has')} a copy on disk.`
   const all = `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.`
   const only = firstMembers.length === 1 && holders.length === 1 ? `The only copy was on ${nodesListed(holders)}.` : ''
   if (holders.length > 1) return all

@@ -127,12 +127,13 @@ export function framed(earlier: Narration, world: World, only?: readonly Id[]): 
   }
   const columns = only?.map((id) => ({ id })) ?? columnsOf(narration, world)
   const views = columns.flatMap(({ id }) => ring.get(id) ?? [])
-  const nodes = views.map(({ id, state, keys }) => ({
+  const nodes = views.map(({ id, state, keys, kept = 0 }) => ({
     ...columns.find((column) => column.id === id),
     id,
     state,
     keys,
-    side: sideOf(sides, id)
+    side: sideOf(sides, id),
+    ...(isDeadState(state) && kept > 0 && ({ hasSavedKeys: true } as const))
   }))
   const shown = only === undefined ? narration.pointers : []
   return { ...narration, nodes, pointers: pointersOf(views, actorOf(narration), shown, world) }

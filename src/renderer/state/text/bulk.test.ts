@@ -42,6 +42,11 @@ describe('the effects of a bulk action', () => {
     ).toContain('lost with the last one')
   })
 
+  it.each(['crash', 'leave'] as const)('says that saved keys stay on disk after a %s of all nodes', (act) => {
+    const nodes = NODES.map((one) => ({ ...one, kept: 9 }))
+    expect(consequences({ act, nodes, chosen: nodes, keysAtRisk: 9, listLength: 3 })[0]).toContain('will stay on disk')
+  })
+
   it('describes the sides of a cut', () => {
     expect(effects('cut', ['10', '20'], 0)[0]).toContain('between them and the 3 other live nodes.')
     expect(

@@ -54,12 +54,13 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
   const left = nodes.filter((node) => isLive(node) && !going.has(node.id)).length
   const keys = keysAtRisk === null ? 'Keys that only they hold' : plural(keysAtRisk, 'key')
   const isOne = keysAtRisk === 1
+  const areOnDisk = chosen.every(({ kept }) => kept !== undefined)
   switch (act) {
     case 'crash':
       return [
         keysAtRisk === 0
           ? 'No keys are lost: other nodes hold copies.'
-          : `${keys} ${isOne ? 'has no copy' : 'have no copies'} elsewhere and ${isOne ? 'is' : 'are'} lost.`,
+          : `${keys} ${isOne ? 'has no copy' : 'have no copies'} elsewhere and ${lossWords(isOne, areOnDisk)}.`,
         ...rowWords(longestRow(nodes, going), listLength, left),
         left === 0
           ? 'No nodes are left: the ring is gone.'
@@ -74,7 +75,9 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
       ]
     case 'leave':
       return left === 0
-        ? ['No node remains to take the keys: they are lost with the last one.']
+        ? [
+            `No node remains to take the keys: they ${areOnDisk ? lossWords(false, true) : 'are lost with the last one'}.`
+          ]
         : [`They hand over their keys and leave, one at a time. A node that cannot do so stays.`]
     case 'cut':
       return left === 0
@@ -89,6 +92,11 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
         `They restart on their ports, ${chosen.some(({ kept }) => kept) ? 'with their saved keys' : 'empty'}, and take their ranges back from the current owners.`
       ]
   }
+}
+
+function lossWords(isOne: boolean, areOnDisk: boolean): string {
+  if (areOnDisk) return 'will stay on disk, but will count as lost until the nodes restart'
+  return isOne ? 'is lost' : 'are lost'
 }
 
 function quorumWords(withoutQuorum: number, keysAtRisk: number | null): string[] {

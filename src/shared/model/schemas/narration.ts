@@ -44,14 +44,15 @@ export type NarrationPointer = z.output<typeof narrationPointer>
 
 /**
  * `side` numbers the sides of a partition, and is 0 without one. `keys` counts the keys that the node owns. A node gets no
- * copy if it is `onMachineOf` a holder.
+ * copy if it is `onMachineOf` a holder. A node that `hasSavedKeys` has stopped, and its folder holds keys.
  */
 const narrationNode = z.strictObject({
   id,
   state: nodeState,
   side: count,
   keys: count.optional(),
-  onMachineOf: id.optional()
+  onMachineOf: id.optional(),
+  hasSavedKeys: z.literal(true).optional()
 })
 export type NarrationNode = z.output<typeof narrationNode>
 

@@ -195,6 +195,13 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/^The network is partitioned\.$/, () => truth.sides.length > 0],
     [/^The partition has healed\.$/, () => truth.sides.length === 0 && truth.cuts.size === 0],
     [
+      / still ha(s|ve) a copy on disk\.$/,
+      () =>
+        truth.hasDisks &&
+        named.every(isDead) &&
+        losses.some((keys) => keys.every(({ crashed }) => named.every((id) => crashed.has(id))))
+    ],
+    [
       / still ha(s|ve) /,
       () => named.every((id) => survivors.includes(id)) && survivors.length === named.length + moreIn(statement)
     ],

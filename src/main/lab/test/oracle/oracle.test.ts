@@ -115,3 +115,10 @@ test.each<[string, Run['actions'], RegExp]>([
   expect(errors).toEqual([])
   expect(transcript).toMatch(pattern)
 })
+
+test('the caption says that the disk of the last node has its keys', async () => {
+  const run = { ...RING, machines: 1, keys: 10, seed: 1, hasDisks: true, actions: [after(1000, 'crash any')] }
+  const { errors, transcript } = await playRun(run)
+  expect(errors).toEqual([])
+  expect(transcript).toMatch(/ are lost\. \w+ still has a copy on disk\./)
+})

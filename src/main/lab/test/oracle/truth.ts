@@ -62,6 +62,7 @@ export class Truth {
   /** The stopped nodes that the ring had replaced everywhere when the user last acted. */
   replaced: Id[] = []
   readonly replicas: number
+  readonly hasDisks: boolean
   sides: Id[][]
   /** The faults that cut links. They outlast a partition if a side stops, or a new node reaches both sides. */
   readonly cuts = new Set<string>()
@@ -79,6 +80,7 @@ export class Truth {
     sampled: ReadonlySet<Recorded>
   ) {
     this.#sampled = sampled
+    this.hasDisks = nodes.some(({ kept }) => kept !== undefined)
     for (const { id, state, successors, predecessor, machine } of nodes)
       this.nodes.set(id, { state, successors, predecessor, machine })
     for (const { key, id, holders, expiresAt } of rows) {
