@@ -3,7 +3,7 @@ import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
 import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'
-import { lacksOnlyLostKeys } from '../../lab/history/export-warning'
+import { lacksOnlyKeysLostForGood, lacksOnlyLostKeys } from '../../lab/history/export-warning'
 import { read } from '../../lab/import/read'
 import { type CommandGroup, defineCommand, flag, OptionError } from '../../startup/options'
 import { readTextFile, whyUnread } from '../../util/regular-file'
@@ -58,7 +58,7 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
     else printLine(`written: ${file}`)
   }
   if (warning !== undefined) remark(`warning: ${oneLine(warning)}`)
-  return warning === undefined || lacksOnlyLostKeys(warning) ? EXIT.done : EXIT.failed
+  return warning === undefined || lacksOnlyKeysLostForGood(warning) ? EXIT.done : EXIT.failed
 }
 
 const readSnapshotText = (file: string): Promise<string> => readTextFile(file, MAX_SNAPSHOT_CHARS, decodeSnapshot)

@@ -90,7 +90,7 @@ test('the warning counts each key of three crashed nodes once, and ends when the
   const missing = KEYS - keysInFile()
   expect(missing).toBeGreaterThan(1)
   const err = `warning: snapshot lacks ${missing} keys that no running node holds${ADVICE}\n`
-  expect(first).toEqual({ code: 0, out: `written: ${file}\n`, err })
+  expect(first).toEqual({ code: 1, out: `written: ${file}\n`, err })
 
   await ok(lab, 'losses.acknowledge', {})
   expect(await exported('--record')).toEqual(first)
@@ -126,9 +126,10 @@ test('repeated exports with another warning keep every earlier file', async () =
   expect(readdirSync(folder).sort()).toEqual(['ring.json', 'ring.json.2.old', 'ring.json.old'])
 })
 
-test('without a data folder, the warning advises no restart', async () => {
+test('without a data folder, the warning advises no restart, and the export succeeds', async () => {
   await crash(await filledLab(undefined), ADJACENT)
-  const { err } = await exported()
+  const { code, err } = await exported()
+  expect(code).toBe(0)
   expect(err).toBe(`warning: snapshot lacks ${KEYS - keysInFile()} keys that no running node holds\n`)
 })
 
@@ -139,7 +140,7 @@ test('nodes that were down when the ring was opened cause a warning', async () =
   const { code, err } = await exported()
   expect(keysInFile()).toBeLessThan(KEYS)
   expect([code, err]).toEqual([
-    0,
+    1,
     `warning: snapshot lacks ${KEYS - keysInFile()} keys that no running node holds${ADVICE}\n`
   ])
 })

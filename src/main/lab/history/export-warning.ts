@@ -36,6 +36,8 @@ interface Problem {
   advice?: string | undefined
 }
 
+const RESTART_ADVICE = 'restart the nodes that are down, and export again'
+
 /** The warning, or undefined if the snapshot is whole and opens. */
 export function exportWarning(facts: ExportFacts, sizes: ExportSizes): string | undefined {
   // A snapshot of a student's program never lists keys.
@@ -48,6 +50,10 @@ export function exportWarning(facts: ExportFacts, sizes: ExportSizes): string | 
 /** Whether a warning says only that keys are lost. Such a snapshot has all that the running nodes hold. */
 export const lacksOnlyLostKeys = (warning: string): boolean =>
   /^snapshot lacks [\d,]+ keys? that no running node holds(;|$)/.test(warning)
+
+/** Whether a warning says only that keys are lost, and that no restart brings them back. */
+export const lacksOnlyKeysLostForGood = (warning: string): boolean =>
+  lacksOnlyLostKeys(warning) && !warning.includes(RESTART_ADVICE)
 
 /** Whether a warning says that the ring had keys, or may have had some, that the snapshot does not list. */
 export const hasUnknownKeys = (warning: string): boolean => /lacks all |may lack keys/.test(warning)
@@ -80,7 +86,7 @@ function downProblems({ state: { nodes, health }, lostKeys, unreadFolders }: Exp
     lost > 0 && `lacks ${plural(lost, 'key')} that no running node holds`,
     mayLack(unreadFolders, 'that was down when the ring was opened', 'that were down when the ring was opened')
   ]
-  return problemsOf(texts, canRestart ? 'restart the nodes that are down, and export again' : undefined)
+  return problemsOf(texts, canRestart ? RESTART_ADVICE : undefined)
 }
 
 function unreadableNodes({ state, isAttached = false, unread = [] }: ExportFacts): (string | false)[] {
