@@ -52,7 +52,9 @@ export function TracesTab() {
   const traffic = useLab((lab) => lab.traffic)
   const requests = useLab((lab) => lab.lookups)
   const clock = useNodeClock()
-  const ofRequests = useMemo(() => requestRows(requests, filter), [requests, filter])
+  // Calls arrive many times a second, and only these two filters need them.
+  const searched = filter.method === '' && filter.node === '' ? undefined : traffic
+  const ofRequests = useMemo(() => requestRows(requests, filter, searched), [requests, filter, searched])
   const rows = useMemo(
     () => newestFirst([...ofRequests, ...callRows(clock, traffic, filter, requests)]),
     [ofRequests, clock, traffic, filter, requests]

@@ -105,16 +105,17 @@ describe('the list', () => {
     expect(requestRows([request, { ...request, trace: 3 }], ALL)[1]).toBe(requestRows([request], ALL)[0])
   })
 
-  it('finds a request by its operation, its methods and its nodes, in either case', () => {
+  it('finds a request by its operation and its route, in either case', () => {
     const count = (filter: object): number => requestRows([request], { ...ALL, ...filter }).length
-    expect([{ method: 'GET' }, { method: 'Read' }, { node: '8F22' }, { kind: 'request' }].map(count)).toEqual([
-      1, 1, 1, 1
-    ])
-    expect([{ method: 'put' }, { method: 'route' }, { node: '5e91' }, { kind: 'join' }].map(count)).toEqual([
-      0, 0, 0, 0
-    ])
+    expect([{ method: 'GET' }, { node: '8F22' }, { kind: 'request' }].map(count)).toEqual([1, 1, 1])
+    expect([{ method: 'put' }, { node: '5e91' }, { kind: 'join' }].map(count)).toEqual([0, 0, 0])
+  })
+
+  it('finds a request by the calls that it made, and by no others', () => {
     const put = { ...request, op: 'put', copies: { held: 2, of: 3 } } as LookupView
-    expect(requestRows([request, put], { ...ALL, method: 'replicate' })).toMatchObject([{ method: 'put' }])
+    const calls = [{ ...call(1, 0, '8f22', '7777', 100, { method: 'confirm' }), type: 'rpc' } as Recorded]
+    const count = (filter: object): number => requestRows([put], { ...ALL, ...filter }, calls).length
+    expect([{ method: 'Confirm' }, { node: '7777' }, { method: 'replicate' }].map(count)).toEqual([1, 1, 0])
   })
 
   it('narrows by kind, by method and by node', () => {

@@ -37,12 +37,20 @@ const MAX_TRACES = 200
 export const isCall = (event: Recorded): event is RpcEvent =>
   event.type === 'rpc' && event.trace !== undefined && event.trace !== 0
 
-/** The rows of the user's requests, newest first. */
-export function requestRows(requests: readonly LookupView[], filter: TraceFilter): TraceRow[] {
+/** The rows of the user's requests, newest first. The filter sees a request's route, and its calls among `events`. */
+export function requestRows(
+  requests: readonly LookupView[],
+  filter: TraceFilter,
+  events: readonly Recorded[] = []
+): TraceRow[] {
+  const byTrace = callsByTrace(events)
   return requests.toReversed().flatMap((request) => {
-    const { trace, origin, path, asked = [] } = request
-    const nodes = [origin, ...path.map(({ to }) => to), ...asked.map(({ node }) => node)]
-    return trace !== undefined && fits(filter, 'request', methodsOf(request), nodes) ? requestRow(request, trace) : []
+    const { trace, op, origin, path, asked = [] } = request
+    if (trace === undefined) return []
+    const calls = byTrace.get(trace) ?? []
+    const methods = [op, ...calls.map(({ method }) => method)]
+    const nodes = [origin, ...[...path, ...calls].map(({ to }) => to), ...asked.map(({ node }) => node)]
+    return fits(filter, 'request', methods, nodes) ? requestRow(request, trace) : []
   })
 }
 
@@ -59,15 +67,15 @@ function requestRow(request: LookupView, trace: number): TraceRow {
   return row
 }
 
-/** A request's operation, and the methods that its route implies. */
-function methodsOf({ op, path, copies, asked = [] }: LookupView): string[] {
-  return [
-    op,
-    ...(path.some(({ via }) => via === 'finger' || via === 'successor') ? ['route'] : []),
-    ...(op === 'lookup' ? [] : [op === 'get' ? 'read' : 'write']),
-    ...(asked.some(({ role }) => role === 'copy') ? ['confirm'] : []),
-    ...(copies !== undefined && copies.of > 1 ? ['replicate'] : [])
-  ]
+function callsByTrace(events: readonly Recorded[]): Map<number, RpcEvent[]> {
+  const byTrace = new Map<number, RpcEvent[]>()
+  for (const event of events) {
+    if (!isCall(event)) continue
+    const calls = byTrace.get(event.trace ?? 0)
+    if (calls === undefined) byTrace.set(event.trace ?? 0, [event])
+    else calls.push(event)
+  }
+  return byTrace
 }
 
 /** The rows of the latest traces among the calls in `events`, except those of `requests`, newest first. */
@@ -77,13 +85,7 @@ export function callRows(
   filter: TraceFilter,
   requests: readonly LookupView[]
 ): TraceRow[] {
-  const byTrace = new Map<number, RpcEvent[]>()
-  for (const event of events) {
-    if (!isCall(event)) continue
-    const calls = byTrace.get(event.trace ?? 0)
-    if (calls === undefined) byTrace.set(event.trace ?? 0, [event])
-    else calls.push(event)
-  }
+  const byTrace = callsByTrace(events)
   for (const { trace = 0 } of requests) byTrace.delete(trace)
   const rows = [...byTrace].flatMap(([trace, calls]) => {
     const operation = operationOf(calls)
