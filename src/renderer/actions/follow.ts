@@ -5,7 +5,7 @@ import { windowStore } from '../state/window/lab'
 import { IS_VIEWER } from '../state/window/viewer'
 import type { WindowState } from '../state/window/window-state'
 import { shallowEqual } from '../ui/store'
-import { editRequest } from './request'
+import { editKey } from './request'
 
 /** The keys to follow after a change of the window's state; null if they stay the same. */
 function keysToFollow(before: WindowState, { outcome, request, submitted, selection }: WindowState): string[] | null {
@@ -26,7 +26,7 @@ export function watchFollowedKey(): () => void {
   // The lab reports a change only with its next batch, which can come after the reply to a request.
   let known = followedKeys(windowStore.get())
   // The key outlasts a reload, and the user removes its mark by clearing the request bar.
-  if (known[0] !== undefined) editRequest({ key: keyText(known[0]) })
+  if (known[0] !== undefined) editKey(keyText(known[0]))
   let last = windowStore.get()
   return windowStore.subscribe(() => {
     const [before, state] = [last, windowStore.get()]

@@ -18,7 +18,7 @@ import { type Toast, withToast } from '../state/window/toasts'
 import {
   type Confirmation,
   type ContextMenu,
-  hasValue,
+  hasOwnValue,
   type InspectorTab,
   type MenuTarget,
   type Selection,
@@ -78,11 +78,11 @@ export const closeContextMenu = (): void => patch({ contextMenu: null })
 
 /**
  * Opens a dialog or popover in place of the open one, or closes that. The options of a request end with their popover,
- * so it stays open while it holds a value.
+ * so it stays open while it holds a value that the user has entered.
  */
 export function openSheet(sheet: Sheet): void {
   const { request } = windowStore.get()
-  if (hasValue(request)) return patch({ sheet: sheet ?? 'request', contextMenu: null })
+  if (hasOwnValue(request)) return patch({ sheet: sheet ?? 'request', contextMenu: null })
   patch({ sheet, contextMenu: null, request: sheet === 'request' ? request : withoutOptions(request) })
 }
 /** A controller for work that the open dialog starts. It aborts when that dialog closes. */

@@ -137,6 +137,8 @@ export interface RequestForm {
   ttl: string
   /** Null uses the lab's settings. */
   consistency: Consistencies | null
+  /** The fields as they were filled from the key's record. */
+  filled: Partial<Pick<RequestForm, 'value' | 'ttl'>>
 }
 
 /** The outcome of the last request. */
@@ -199,7 +201,8 @@ export const EMPTY_REQUEST: RequestForm = {
   encoding: 'text',
   file: null,
   ttl: '',
-  consistency: null
+  consistency: null,
+  filled: {}
 }
 
 /** The request that the bar shows while its options are closed: a get. */
@@ -209,11 +212,21 @@ export const withoutOptions = ({ key, from }: RequestForm): RequestForm => ({ ..
 export const hasValue = ({ op, encoding, value, file }: RequestForm): boolean =>
   op === 'put' && (file !== null || (encoding === 'base64' ? value.trim() : value) !== '')
 
+/** Whether closing the form would discard a value that the user has entered. */
+export const hasOwnValue = (form: RequestForm): boolean =>
+  hasValue(form) && (form.file !== null || form.value !== form.filled.value)
+
+/** The form with another key. What was filled from one key's record must not be stored under another. */
+export function withKey(form: RequestForm, key: string): RequestForm {
+  const value = hasValue(form) && !hasOwnValue(form) && ({ value: '', encoding: 'text' } as const)
+  return { ...form, ...value, key, ttl: form.ttl === form.filled.ttl ? '' : form.ttl, filled: {} }
+}
+
 /** Whether the form is a put that would store an empty value. */
 export const lacksValue = (form: RequestForm): boolean => form.op === 'put' && !hasValue(form)
 
-/** Whether the request's options are on the screen. With a value, they stay there behind a dialog. */
-export const showsOptions = ({ sheet, request }: WindowState): boolean => sheet === 'request' || hasValue(request)
+/** Whether the request's options are on the screen. With the user's value, they stay there behind a dialog. */
+export const showsOptions = ({ sheet, request }: WindowState): boolean => sheet === 'request' || hasOwnValue(request)
 
 /** The window's state before any update arrives. */
 export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): WindowState {
