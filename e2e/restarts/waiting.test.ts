@@ -79,6 +79,25 @@ describe.skipIf(process.platform === 'win32')('a ring of processes that lacks a 
     }
   })
 
+  test('does not wait for a full folder whose node it refused', async () => {
+    const ring = await ProcessRing.start(2, true)
+    const [a, b] = ring.members as [Member, Member]
+    const { first: twin } = await ProcessRing.start(1, false)
+    const id = (await b.call((client) => client.ping())).node.id
+    const args = [...twin.args, '--data', twin.folder, '--id', id]
+    await twin.stop('SIGINT')
+    await twin.start(args)
+    await twin.call((client) => client.put('key', Buffer.from('value')))
+    await twin.stop('SIGKILL')
+    await expect(twin.start([...args, '--join', a.address])).rejects.toThrow('id already on the ring')
+
+    await ring.write(a)
+    for (const member of [b, a]) await member.stop('SIGINT')
+    await a.start()
+    expect(a.log).not.toContain('The ring is restarting')
+    expect(await ring.read(a)).toEqual(ring.written)
+  })
+
   test('points to --data if the node is back with another folder', async () => {
     const { ring, a, b, c } = await stoppedRing('SIGKILL')
     for (const member of [a, b]) await member.start()

@@ -3,8 +3,14 @@ import { MAX_BITS } from '../ring/limits'
 import type { NodeRef } from '../model/types'
 import { RING_RESTARTING } from '../model/restarting'
 
-/** `down`: nothing listens at its address. `silent`: it may still run. `other-folder`: it runs without the folder. */
-export const ABSENCES = ['down', 'silent', 'other-folder'] as const
+/**
+ * `down`: nothing listens at its address. `silent`: it may still run. `other-folder`: it runs without the folder.
+ * `other-release`: it runs, with another protocol version.
+ */
+export const ABSENCES = ['down', 'silent', 'other-folder', 'other-release'] as const
+
+/** Starts the error of a link between nodes with different protocol versions. */
+export const TWO_RELEASES = 'nodes of two releases: '
 
 /** A node that a restarting ring waits for. */
 export interface MissingNode {
@@ -40,20 +46,22 @@ function listOf(missing: readonly MissingNode[], most: number): string {
 const REMEDIES: Readonly<Record<MissingNode['why'], (nodes: string) => string>> = {
   down: (nodes) => `Start ${nodes}.`,
   silent: (nodes) => `Start, resume or reconnect ${nodes}.`,
-  'other-folder': (nodes) => `Check the --data of ${nodes}, which came back with another folder.`
+  'other-folder': (nodes) => `Check the --data of ${nodes}, which came back with another folder.`,
+  'other-release': (nodes) => `Another release still runs at ${nodes}: stop it, and start this one there.`
 }
 
 /** Why the node at `at` serves no request, and what its operator can do. */
 export function restartText(missing: readonly MissingNode[], at: string, setup: RestartSetup): string {
-  const [first] = missing
-  if (first === undefined) return `${RING_RESTARTING}: its nodes are still handing in their records`
+  if (missing.length === 0) return `${RING_RESTARTING}: its nodes are still handing in their records`
+  const lost = missing.find(({ why }) => why !== 'other-release')
+  const advice = lost === undefined ? '' : ` If a folder is lost for good, ${goneAdvice(lost.node.address, at, setup)}`
   const textWith = (most: number): string => {
     const remedies = ABSENCES.flatMap((why) => {
       const some = missing.filter((one) => one.why === why)
       return some.length === 0 ? [] : REMEDIES[why](listOf(some, most))
     })
     const problem = `${RING_RESTARTING}: it serves nothing until all its data folders are back.`
-    return `${problem} ${remedies.join(' ')} If a folder is lost for good, ${goneAdvice(first.node.address, at, setup)}`
+    return `${problem} ${remedies.join(' ')}${advice}`
   }
   let most = Math.min(missing.length, 32)
   while (most > 1 && textWith(most).length > MAX_CHARS) most--

@@ -7,6 +7,8 @@ export interface RestartOptions extends RestartSetup {
   readonly hasFolder: boolean
   /** Whether the node was told to join no other. */
   readonly isFirst: boolean
+  /** Whether it is such a node, and was told the number of copies. */
+  readonly setsReplicas?: boolean
   /** The neighbours that the folder names. */
   readonly formerPeers: readonly NodeRef[]
   ringId(): string

@@ -19,6 +19,8 @@ export interface Standing {
   /** Whether all that it has been told is on its disk. */
   readonly isSaved: boolean
   readonly replicas: number
+  /** Whether `replicas` was given to it as the first node, and is no default or saved number. */
+  readonly setsReplicas: boolean
   /** Former neighbours without folders that keep it `starting`: they may still run the ring. */
   readonly silent: readonly NodeRef[]
 }
@@ -26,11 +28,18 @@ export interface Standing {
 /** How a call to a node ended. `down` is proof that the node does not run, and `silent` is not. */
 export interface Contact {
   readonly node: NodeRef
-  readonly reply: Standing | 'down' | 'silent'
+  readonly reply: Standing | 'down' | 'silent' | 'other-release'
 }
 
 /** The reply of a node that keeps no roster. */
-export const NO_ROSTER: Standing = { phase: 'no-roster', disk: '', isSaved: false, replicas: 0, silent: [] }
+export const NO_ROSTER: Standing = {
+  phase: 'no-roster',
+  disk: '',
+  isSaved: false,
+  replicas: 0,
+  setsReplicas: false,
+  silent: []
+}
 
 /** Outranks every revision that the folder's node may have reached without telling this one. */
 const GONE_REVISIONS = 1_000_000
@@ -53,6 +62,13 @@ export function isOnRing(contact: Contact): boolean {
   return phase === 'closed' || phase === 'serving' || phase === 'no-roster'
 }
 
+/** The number of copies that an operator has set at a node, or else that of the first of `named`; 0 if neither answers. */
+export function replicasAmong(contacts: readonly Contact[], named: readonly NodeRef[]): number {
+  const standings = contacts.flatMap((one) => standingOf(one) ?? [])
+  const [ofNamed] = contacts.flatMap((one) => (named.includes(one.node) ? (standingOf(one) ?? []) : []))
+  return (standings.find(({ setsReplicas }) => setsReplicas) ?? ofNamed)?.replicas ?? 0
+}
+
 /** The nodes of those `folders` that are behind none of the replies. */
 export function missingAmong(folders: readonly Folder[], contacts: readonly Contact[]): MissingNode[] {
   const present = new Set(contacts.map((contact) => standingOf(contact)?.disk))
@@ -60,6 +76,7 @@ export function missingAmong(folders: readonly Folder[], contacts: readonly Cont
     if (disk !== '' && present.has(disk)) return []
     const replies = contacts.filter((one) => one.node.address === node.address).map(({ reply }) => reply)
     if (replies.some((reply) => typeof reply !== 'string')) return [{ node, why: 'other-folder' }]
+    if (replies.includes('other-release')) return [{ node, why: 'other-release' }]
     return [{ node, why: replies.includes('silent') ? 'silent' : 'down' }]
   })
 }

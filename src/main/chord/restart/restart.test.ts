@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { TWO_RELEASES } from '../../../shared/wording/restart-wait'
+import { ChordError } from '../errors'
 import { FolderRing } from '../test/folder-ring'
 import { ROSTER_PAGE } from './roster'
 import { rosterName, savedRoster } from './saved-roster'
@@ -173,6 +175,20 @@ test('the number of copies comes from the first node, whichever node starts the 
   expect(new Set(sizes)).toEqual(new Set([2]))
 })
 
+test.each([...'abc'])(
+  'if no node is told to join another, the number of copies that %s is given holds',
+  async (name) => {
+    const ring = await filled('abc')
+    ring.kill('abc')
+    ring.launch('abc'.replace(name, ''), { isFirst: true })
+    ring.replicas = 2
+    await ring.run(name, { isFirst: true, setsReplicas: true })
+    await ring.clock.run(30_000)
+    const sizes = [...ring.nodes.values()].flatMap((node) => node.views()!.map(({ members }) => members.length))
+    expect(new Set(sizes)).toEqual(new Set([2]))
+  }
+)
+
 describe('gone', () => {
   async function withoutC() {
     const ring = await filled('abc')
@@ -201,6 +217,15 @@ describe('gone', () => {
   ])('refuses the address %s', async (address, message) => {
     const ring = await withoutC()
     expect(await ring.declare('a', address, true)).toBe(message)
+    expect(ring.gone.size).toBe(0)
+  })
+
+  test('refuses a node that runs another release, and the ring says to stop that', async () => {
+    const ring = await withoutC()
+    ring.network.serve('c', { handle: () => Promise.reject(new ChordError('off-ring', `${TWO_RELEASES}c and a`)) })
+    await ring.clock.run(10_000)
+    expect(await ring.read('a', 'key-0')).toMatch(/Another release still runs at c: .* there\.$/)
+    expect(await ring.declare('a', 'c', true)).toContain('node runs another release')
     expect(ring.gone.size).toBe(0)
   })
 

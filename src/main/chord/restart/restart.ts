@@ -64,6 +64,8 @@ export class Restart implements RestartGate {
   readonly #exchange: RosterExchange
   /** Whether the ring counted on the node's folder before this start. */
   readonly #wasHolder: boolean
+  /** Whether the folder had never handed its records to this ring before this start. */
+  readonly #wasUnknown: boolean
   #missing: readonly MissingNode[] = []
   /** Null until the first round of calls has ended. */
   #silent: readonly NodeRef[] | null = null
@@ -79,6 +81,7 @@ export class Restart implements RestartGate {
     const keeper = new RosterKeeper({ ...deps, ...options, folder, onChange: (changed) => this.#onChange(changed) })
     this.#keeper = keeper
     this.#wasHolder = keeper.own?.state === 'holds'
+    this.#wasUnknown = (keeper.own?.era ?? 0) === 0
     this.isClosed = keeper.roster.awaited.length > 0
     this.#exchange = new RosterExchange({ ...deps, ...options, keeper, standing: () => this.#standing })
   }
@@ -104,7 +107,8 @@ export class Restart implements RestartGate {
 
   get #standing(): Omit<Standing, 'isSaved'> {
     const silent = (this.#silent ?? []).slice(0, MAX_SILENT)
-    return { phase: this.#phase, disk: this.#keeper.disk, replicas: this.#deps.ring.replicas, silent }
+    const copies = { replicas: this.#deps.ring.replicas, setsReplicas: this.#options.setsReplicas === true }
+    return { phase: this.#phase, disk: this.#keeper.disk, ...copies, silent }
   }
 
   get #phase(): Phase {
@@ -148,7 +152,7 @@ export class Restart implements RestartGate {
   /** Calls every node that may run the ring or have a part of it, including those that the replies name. */
   async #poll(contacts: readonly NodeRef[]): Promise<Contact[]> {
     const { membership, ring } = this.#deps
-    const { formerPeers, isFirst } = this.#options
+    const { formerPeers, isFirst, setsReplicas } = this.#options
     const keeper = this.#keeper
     for (;;) {
       const called = [...contacts, ...formerPeers, ...keeper.others.map(({ node }) => node)]
@@ -157,8 +161,8 @@ export class Restart implements RestartGate {
       if (keeper.others.some(({ node }) => !called.some(({ address }) => address === node.address))) continue
       await membership.unlessStopped(this.#restoreTombstones(found))
       // Any holder may start the ring, but the number of copies comes from the first node.
-      const contact = found.find((one) => contacts.includes(one.node) && steps.standingOf(one) !== undefined)
-      if (contact !== undefined && !isFirst) ring.changeReplicas(steps.standingOf(contact)?.replicas || ring.replicas)
+      if (setsReplicas !== true)
+        ring.changeReplicas(steps.replicasAmong(found, isFirst ? [] : contacts) || ring.replicas)
       this.#silent = steps.silentAmong(formerPeers, keeper.roster.folders, found)
       const reported = found.flatMap((one) => steps.standingOf(one)?.silent ?? [])
       const silent = [...this.#silent, ...reported].map((node): MissingNode => ({ node, why: 'silent' }))
@@ -217,6 +221,7 @@ export class Restart implements RestartGate {
       await join(through, JOIN_MS)
     } catch (cause) {
       const error = ChordError.from(cause)
+      keeper.isRefused = error.code === 'invalid' && this.#wasUnknown && !this.isClosed
       if (error.code !== 'timeout') throw error
       keeper.takesPart = false
       return error
@@ -299,15 +304,15 @@ export class Restart implements RestartGate {
 
   /** The node stops before it has entered a ring, which may already list its new folder. */
   async giveUp(): Promise<void> {
-    if (!this.#wasHolder) await this.withdraw()
+    if (!this.#wasHolder || this.#keeper.isRefused) await this.withdraw()
   }
 
   /** Tells the ring not to wait for this node's folder, if that is empty. Call it once the node is on no ring. */
   async withdraw(): Promise<void> {
-    const { store, clock, peers } = this.#deps
+    const { clock, peers } = this.#deps
     const keeper = this.#keeper
     const { own } = keeper
-    if (own?.state !== 'holds' || store.size > 0) return
+    if (own?.state !== 'holds' || keeper.holdsRecords) return
     keeper.takesPart = false
     keeper.merge([steps.released(own)])
     const reported = this.#exchange.round([...this.#exchange.neighbours, ...keeper.others.map(({ node }) => node)])
@@ -333,6 +338,8 @@ export class Restart implements RestartGate {
         `${answers ? 'node runs, and no folder is missing' : 'ring waits for no node'} at: ${address}`
       )
     }
+    if (missing.why === 'other-release')
+      throw new ChordError('invalid', `node runs another release, so stop it and start this one at: ${address}`)
     if (confirm) {
       keeper.merge(lost.map(steps.declaredGone))
       await keeper.save()

@@ -27,6 +27,8 @@ export class RosterKeeper {
   readonly disk: string
   /** Whether the node may receive records: from its decision to enter a ring until it has left. */
   takesPart = false
+  /** Whether a serving ring that never had this folder has refused its node. That ring needs none of its records. */
+  isRefused = false
   readonly #deps: RosterKeeperDeps
   #saving: { readonly of: string; readonly done: Promise<boolean> } | null = null
 
@@ -51,6 +53,11 @@ export class RosterKeeper {
   /** Whether the ring of the present era awaits this folder's records. */
   get isAwaited(): boolean {
     return this.own?.state === 'holds' && this.own.era < this.roster.era
+  }
+
+  /** Whether the folder has records that the ring may need. */
+  get holdsRecords(): boolean {
+    return this.#deps.store.size > 0 && !this.isRefused
   }
 
   /** Takes entries from a peer, or from this node itself. */
@@ -96,9 +103,9 @@ export class RosterKeeper {
   /** The era with which the own entry must be renewed; null if it is right. */
   #correctEra(hasHandedIn: boolean): number | null {
     const { own, roster } = this
-    const { self, store } = this.#deps
+    const { self } = this.#deps
     if (this.disk === '') return null
-    if (own?.state !== 'holds') return this.takesPart ? roster.era : store.size > 0 ? 0 : null
+    if (own?.state !== 'holds') return this.takesPart ? roster.era : this.holdsRecords ? 0 : null
     // An era can begin while this node serves, if two rings meet.
     const era = hasHandedIn ? roster.era : own.era
     return era === own.era && own.node.address === self.address ? null : era

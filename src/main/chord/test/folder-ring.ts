@@ -30,13 +30,14 @@ export class FolderRing extends MemoryRing {
   }
 
   /** Starts the nodes together, without waiting for them. */
-  launch(names: string, { hasFolder = true, formerPeers = '' } = {}): void {
+  launch(names: string, { hasFolder = true, formerPeers = '', isFirst = false, setsReplicas = false } = {}): void {
     for (const name of names) {
       const store = (hasFolder && this.folders.get(name)) || new MemoryStore()
       if (hasFolder) this.folders.set(name, store)
       const node = this.make(name, undefined, store, {
         hasFolder,
-        isFirst: name === 'a',
+        isFirst: isFirst || name === 'a',
+        setsReplicas,
         formerPeers: Array.from(formerPeers.replace(name, ''), (peer) => this.ref(peer)),
         bits: this.space.bits,
         ringId: () => '',
@@ -45,7 +46,7 @@ export class FolderRing extends MemoryRing {
         onWait: () => {}
       })
       node
-        .enter(() => (name === 'a' ? [] : [this.ref('a')]), store.size > 0)
+        .enter(() => (isFirst || name === 'a' ? [] : [this.ref('a')]), store.size > 0)
         .catch((cause: unknown) => {
           if (node.state !== 'stopped') throw cause
         })

@@ -40,7 +40,8 @@ function risksOf(address: string, { why, isServing }: ResponseOf<'declareGone'>)
   const first = {
     down: '',
     silent: `${address} does not answer, but may still run: stop that node first, or it may serve old values. `,
-    'other-folder': `${address} runs with another folder: check its --data first. `
+    'other-folder': `${address} runs with another folder: check its --data first. `,
+    'other-release': ''
   }[why]
   const loss = isServing
     ? 'The ring serves without this folder. Any write that only it holds stays lost.'

@@ -16,6 +16,8 @@ export interface PlacementOptions extends Omit<IdentitySources, 'joined'> {
   readonly caller: Caller
   /** The `--join` addresses. */
   readonly join: readonly string[]
+  /** Whether `--replicas` was given. */
+  readonly hasReplicas: boolean
   readonly torusToken: string | undefined
   /** Present if a parent process started the node. The parent names its contacts, also after a restart. */
   readonly parent: { readonly ringId?: string | undefined } | undefined
@@ -66,7 +68,19 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   const seeds = named?.seed == null ? [] : [named.seed, ...named.refs]
   const mayBeFirst = join.length === 0 && options.fixedAddress !== undefined
   const isFirst = join.length === 0
-  const rejoin = new Rejoin({ caller, ring, store, formerPeers, seeds, isFirst, mayBeFirst, messages, log })
+  const setsReplicas = isFirst && options.hasReplicas
+  const rejoin = new Rejoin({
+    caller,
+    ring,
+    store,
+    formerPeers,
+    seeds,
+    isFirst,
+    setsReplicas,
+    mayBeFirst,
+    messages,
+    log
+  })
   const replicas = named?.replicas ?? (store && savedRoster(store.durableState, ring.id))?.replicas ?? null
   return { ring, contacts, replicas, rejoin }
 }

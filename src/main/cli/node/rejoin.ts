@@ -32,6 +32,7 @@ export interface RejoinOptions {
   readonly seeds: readonly NodeRef[]
   /** Whether the node has no `--join`. */
   readonly isFirst: boolean
+  readonly setsReplicas: boolean
   /** Whether the node has a fixed address and no `--join`, like the first node of a ring. */
   readonly mayBeFirst: boolean
   readonly messages: RestartMessages
@@ -70,10 +71,11 @@ export class Rejoin {
 
   /** What the protocol core needs to keep the roster of data folders. */
   restartOptions(onWait: () => void): RestartOptions {
-    const { caller, ring, store, formerPeers, isFirst, messages, log } = this.#options
+    const { caller, ring, store, formerPeers, isFirst, setsReplicas, messages, log } = this.#options
     return {
       hasFolder: store !== undefined,
       isFirst,
+      setsReplicas,
       formerPeers,
       bits: caller.space.bits,
       hasToken: Boolean(caller.credentials?.token),
