@@ -65,7 +65,8 @@ export function isOnRing(contact: Contact): boolean {
 /** The number of copies that an operator has set at a node, or else that of the first of `named`; 0 if neither answers. */
 export function replicasAmong(contacts: readonly Contact[], named: readonly NodeRef[]): number {
   const standings = contacts.flatMap((one) => standingOf(one) ?? [])
-  const [ofNamed] = contacts.flatMap((one) => (named.includes(one.node) ? (standingOf(one) ?? []) : []))
+  const isNamed = ({ node }: Contact): boolean => named.some(({ address }) => address === node.address)
+  const [ofNamed] = contacts.filter(isNamed).flatMap((one) => standingOf(one) ?? [])
   return (standings.find(({ setsReplicas }) => setsReplicas) ?? ofNamed)?.replicas ?? 0
 }
 

@@ -164,13 +164,13 @@ test('folders without a roster wait for their former neighbours, and then start 
   expect(await answers(ring, 'abc')).toEqual(['first'])
 })
 
-test('the number of copies comes from the first node, whichever node starts the ring', async () => {
-  const ring = await filled('abc', { replicas: 2 })
-  await ring.stop('abc')
+test.each(['stop', 'kill'] as const)('after a %s, the number of copies comes from the first node', async (end) => {
+  const ring = await filled('abcde', { replicas: 2 })
+  await ring[end]('abcde')
   expect(savedRoster(ring.durableState.get(ring.hash('c'))!, '')?.replicas).toBe(2)
   ring.launch('a')
   ring.replicas = 3
-  await ring.run('bc')
+  await ring.run('bcde')
   const sizes = [...ring.nodes.values()].flatMap((node) => node.views()!.map(({ members }) => members.length))
   expect(new Set(sizes)).toEqual(new Set([2]))
 })
