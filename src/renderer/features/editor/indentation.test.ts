@@ -39,6 +39,8 @@ test.each([
   ['a colon in a comment', 'def f():\n    # first:|\n', 4],
   ['a string with a bracket and a hash', 'def f():\n    if x == "(#":|\n', 8],
   ['a colon in a docstring', 'def f():\n    """For example:|\n    """\n', 4],
+  ['an indented line of a docstring', 'def f():\n    """Steps\n        first|\n    """\n', 8],
+  ['a colon below a line with one space too many', 'def f():\n    a = 1\n     b = 2\n    if x:|\n', 8],
   ['an empty line that was outdented', 'def f():\n    if x:\n        a = 1\n    |\n', 4],
   ['a bracket that an earlier function left open', 'def f():\n    g(\ndef h():\n    if x: return y|\n', 4],
   ['an open bracket', 'def f():\n    x = g(1,|2)\n', 10],

@@ -17,7 +17,7 @@ const indentOnEnter = indentService.of((context, position) => {
   const last = statementsOf(doc.sliceString(0, position)).at(-1)
   if (last !== undefined && last.depth > 0) return undefined
   // Null keeps the indent of the line.
-  if (last === undefined || last.to <= line.from) return null
+  if (last === undefined || last.to <= line.from || last.isInString) return null
   const columns = context.countColumn(last.indent)
   if (!last.endsWithColon) return columns
   const [next] = statementsOf(doc.sliceString(line.to))
@@ -31,8 +31,9 @@ function unitAtCursor({ doc, selection }: EditorState): string {
   if (text.startsWith('\t')) return '\t'
   const statements = statementsOf(doc.toString())
   let unit = SPACES
-  for (const [i, { from, indent }] of statements.entries()) {
+  for (const [i, { from, indent, endsWithColon }] of statements.entries()) {
     if (from > to) break
+    if (!endsWithColon) continue
     const step = statements[i + 1]?.indent.slice(indent.length) ?? ''
     // A longer step comes from an extra Tab.
     if (step !== '') unit = step.startsWith('\t') ? '\t' : step.slice(0, SPACES.length)
