@@ -32,6 +32,7 @@ describe.skipIf(lacks('python3'))('a newer Python', () => {
     'match 1:\n    case 1:\n        pass',
     'body = {"a": 1}\nprint(f"{body["a"]}")',
     'x = f"{\n1}"',
+    'def f(\n    x,\n) -> Peer:\n    pass\nclass Peer: pass',
     'x = t"a"',
     'type Id = str',
     'def first[T](x: T):\n    pass',

@@ -54,6 +54,12 @@ const FOLDERS: Record<string, Untidy> = {
     links: { 'env/bin/python': process.execPath }
   },
   'inside-its-environment': { files: { ...PLAIN, 'pyvenv.cfg': '' } },
+  'project-with-its-environment': {
+    files: { ...runs('chord/node.py'), 'chord/pyvenv.cfg': '', 'chord/node.py': NODE }
+  },
+  'accent-from-macos': {
+    files: { ...PLAIN, 'node.py': `${NODE}\n`.replace('import ', 'import caf\u00e9, '), 'cafe\u0301.py': '' }
+  },
   'unsupported-archive': { files: { ...PLAIN, 'logs.7z': '' } },
   backup: { files: { ...PLAIN, 'backup.zip': zip({ 'node.py': BROKEN }), 'cut.zip': 'PK' } },
   'unused-links': { files: PLAIN, links: { notes: scratch, gone: 'missing', loop: 'loop', self: '.', 'a/b/up': '..' } },
@@ -122,6 +128,29 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
 
   test('are graded alone', () =>
     expect(alone).toMatchObject(NAMES.map((submission) => ({ submission, score: '1', status: 'graded' }))))
+
+  test('name an archive that was not graded', () =>
+    expect(alone.find((row) => row['submission'] === 'backup')?.['remarks']).toContain(
+      'nothing in backup.zip, cut.zip'
+    ))
+
+  test('run a script without a `#!` line, and need attention if they fail for a link that leads outside', async () => {
+    const lazy = NODE.replace('node.store[body["key"]] = ', '__import__("util"); node.store[body["key"]] = ')
+    const util = join(folderWith('shared', 'util.py', ''), 'util.py')
+    create('../more/link', { files: { ...PLAIN, 'node.py': lazy }, links: { 'util.py': util } })
+    create('../more/script', { files: { 'run.sh': 'exec ./start\n', start: `exec ${PYTHON} a.py\n`, 'a.py': NODE } })
+    expect(await rowsOf('more/* --no-isolate')).toMatchObject([
+      { status: 'needs attention', remarks: expect.stringContaining('may need util.py') },
+      { status: 'graded', score: '1' }
+    ])
+  })
+
+  test('from Moodle need attention if an uploaded archive has another program', async () => {
+    const files = { ...PLAIN, 'node.py': BROKEN, 'final.zip': zip({ 'node.py': NODE }) }
+    create('../moodle/Ada Lovelace_71_assignsubmission_file', { files })
+    const rows = await rowsOf(`--class moodle --program "${PYTHON} node.py" --no-isolate`)
+    expect(rows).toMatchObject([{ status: 'needs attention', remarks: expect.stringContaining('final.zip') }])
+  })
 
   test.each([
     'class/* --program "sh run.sh" --no-isolate',

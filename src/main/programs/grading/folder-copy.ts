@@ -6,18 +6,33 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 import { isLitter, MAX_SUBMISSION_ENTRIES } from './entries'
 import { isForeignFolder } from './locate'
 
+const ENVIRONMENT_PARTS = /^(bin|scripts|lib|lib64|include|share|etc)$/i
+
+/** The paths have `/` between their parts. */
+export interface Copy {
+  /** The regular files of the copy. */
+  readonly files: readonly string[]
+  /** The links that were left out, because they lead outside. */
+  readonly outsideLinks: readonly string[]
+}
+
 /**
- * Copies `folder` to the new folder `root`, with its times. Returns the regular files of the copy, with `/` between the
- * parts of their paths. Without `keepsLitter`, it leaves out `__MACOSX`, `.git` and the like.
+ * Copies `folder` to the new folder `root`, with its times. Without `keepsLitter`, it leaves out `__MACOSX`, `.git` and
+ * the like.
  */
-export async function copyFolder(folder: string, root: string, keepsLitter: boolean): Promise<string[]> {
+export async function copyFolder(folder: string, root: string, keepsLitter: boolean): Promise<Copy> {
   const top = realpathSync.native(folder)
   const copied = new Map<string, Stats>()
   const redirected = new Map<string, string>()
+  const outsideLinks: string[] = []
   const filter = (from: string): boolean => {
     const name = relative(top, from)
-    const stats = name === '' ? statSync(top) : keepsLitter || !isLitter(basename(from)) ? statsToCopy(top, from) : null
-    if (stats === null) return false
+    if (name !== '' && !keepsLitter && isLitter(basename(from))) return false
+    const stats = name === '' ? statSync(top) : statsToCopy(top, from)
+    if (stats === null) {
+      if (isLink(from)) outsideLinks.push(name.replaceAll(sep, '/'))
+      return false
+    }
     if (!stats.isSymbolicLink()) copied.set(name, stats)
     else if (!isDirect(top, from)) redirected.set(name, relative(dirname(from), targetOf(from)) || '.')
     return !redirected.has(name)
@@ -33,7 +48,8 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   }
   // `cp` keeps only the times of files, and a folder can be a target of `make` too.
   for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
-  return [...copied].flatMap(([name, stats]) => (stats.isFile() ? name.replaceAll(sep, '/') : []))
+  const files = [...copied].flatMap(([name, stats]) => (stats.isFile() ? name.replaceAll(sep, '/') : []))
+  return { files, outsideLinks }
 }
 
 /** The files that may be a student's own, the nearest to the top first. A folder and its copy have the same list. */
@@ -59,13 +75,28 @@ function statsToCopy(top: string, path: string): Stats | null {
   try {
     const stats = lstatSync(path)
     if (stats.isSymbolicLink()) return isInside(top, targetOf(path)) ? stats : null
-    // A virtual environment works only at its own path.
-    if (stats.isDirectory() ? existsSync(join(path, 'pyvenv.cfg')) : !stats.isFile()) return null
+    if (stats.isDirectory() ? isEnvironmentPart(top, path) : !stats.isFile()) return null
     accessSync(path, stats.isFile() ? constants.R_OK : constants.R_OK | constants.X_OK)
     return stats
   } catch {
     // The program cannot read it in the original either.
     return null
+  }
+}
+
+/**
+ * A virtual environment works only at its own path. After `python -m venv .`, its folder holds the program too, so only
+ * the environment's subfolders are left out.
+ */
+const isEnvironmentPart = (top: string, folder: string): boolean =>
+  ENVIRONMENT_PARTS.test(basename(folder)) && dirname(folder) !== top && existsSync(join(folder, '..', 'pyvenv.cfg'))
+
+function isLink(path: string): boolean {
+  try {
+    return lstatSync(path).isSymbolicLink()
+  } catch {
+    // Its folder cannot be searched.
+    return false
   }
 }
 

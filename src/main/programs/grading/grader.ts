@@ -1,7 +1,7 @@
 /** Grades one submission: unpacks it, builds it, and plays the levels in a `levels` process, so that it cannot harm others. */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { LevelFailure, LevelResult } from '../../../shared/programs/level-result'
 import { hiddenCause } from '../exit-cause'
@@ -209,8 +209,20 @@ export class Grader {
     if (start?.rule === 'missing') return this.#whyMissing(`The program did not start. ${start.text}`)
     if (start !== undefined) return `The program did not start.${note} ${start.text}`
     if (compile !== undefined && note !== '') return `A file of the program did not compile.${note} ${compile.text}`
+    const link = this.#prepared?.outsideLinks.find((path) => this.#failsToFind(path))
+    if (link !== undefined)
+      return `The program may need ${link}, which was not copied: the link leads outside its folder.`
     const mayLackFile = this.#prepared?.mayLackCode === true && !passesAll(this.#results)
     return mayLackFile ? 'The program failed a level, and not all of its files were unpacked.' : null
+  }
+
+  /** Whether a failure names the file, as an import error does. */
+  #failsToFind(path: string): boolean {
+    const { name } = posix.parse(path)
+    const texts = this.#results.flatMap(({ failure }) =>
+      failure === null ? [] : [failure.text, failure.step?.stderr ?? '']
+    )
+    return texts.some((text) => text.split(/[\s'"`/.:]/).includes(name))
   }
 
   /** Another of the student's programs might have earned the points that this one lost. */

@@ -1,13 +1,14 @@
 /** Makes the working copy of a submission: copies or unpacks it, repairs its scripts, and finds its program. */
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { join, posix } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
 import { Sources } from './candidates'
 import { type Entry, type FileEntry, isLitter, listZip, readEntry } from './entries'
-import { copyFolder, ownFiles } from './folder-copy'
+import { type Copy, copyFolder, ownFiles } from './folder-copy'
 import {
   CannotRun,
+  fileList,
   filesOf,
   hasProgramAtTop,
   locate,
@@ -19,10 +20,11 @@ import {
 import { needsRepair, repair } from './repairs'
 import { restoreNames } from './restore-names'
 import type { Submission } from './submissions'
-import { pathBelow, Unpacker } from './unpack'
+import { isPacked, pathBelow, Unpacker } from './unpack'
 
 const MAX_INNER_DOWNLOAD_BYTES = 2 ** 31
 const SHOWN_REMARKS = 5
+const NO_COPY: Copy = { files: [], outsideLinks: [] }
 
 export interface Prepared {
   /** The program, or why there is none to run. */
@@ -33,6 +35,8 @@ export interface Prepared {
   readonly firstError: string | undefined
   /** Whether a file that was not unpacked may be part of the program. */
   readonly mayLackCode: boolean
+  /** The links that the copy lacks, because they lead outside the submission. */
+  readonly outsideLinks: readonly string[]
 }
 
 /** Fills the new folder `root`. `ready` is the recipe that the submission's folder can run as it is, and so the copy too. */
@@ -47,15 +51,16 @@ export async function prepare(
     files.filter((file) => repair(pathBelow(root, file), programNames.includes(posix.basename(file))))
   const commands = recipes.map(({ command, build = '' }) => `${build}\n${command}`)
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
-  const copied = folder === null ? [] : await copyFolder(folder, root, ready !== null)
+  const { files: copied, outsideLinks } = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
   const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
   const own = folder === null ? [] : ownFiles(root)
-  const inPlace = ready && locateInPlace(root, own, ready)
-  const unpacker = new Unpacker(root, own)
-  if (folder === null) await unpacker.add(entries)
   // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
-  else if (inPlace === null && (student !== null || !hasProgramAtTop(root, own, recipes)))
-    await unpacker.unpackArchives()
+  const hasUploadedArchive = student !== null && own.some(isPacked)
+  const inPlace = ready === null || hasUploadedArchive ? null : locateInPlace(root, own, ready)
+  const unpacker = new Unpacker(root, own)
+  const unpacks = folder === null || hasUploadedArchive || (inPlace === null && !hasProgramAtTop(root, own, recipes))
+  if (folder === null) await unpacker.add(entries)
+  else if (unpacks) await unpacker.unpackArchives()
   const { found, saved, repeated, errors, mayLackCode } = unpacker
   const isOwn = new Set(own)
   repaired.push(...repairAll([...saved].filter((file) => !isOwn.has(file))))
@@ -70,8 +75,10 @@ export async function prepare(
     program = [...errors.slice(0, cause instanceof NoProgram ? 1 : 0), cause.message].join(' ')
   }
   for (const [alias, file] of aliases) if (saved.has(file)) addAlias(pathBelow(root, file), pathBelow(root, alias))
+  for (const file of own.filter(isDecomposed)) addAlias(join(root, file), join(root, file.normalize()))
   const all = [
     ...remarks,
+    ...(unpacks ? [] : archiveRemarks(own)),
     ...firstFew(errors, 'were not unpacked'),
     ...firstFew(
       [...repeated].map((file) => `Of two different files ${file}, the last was used.`),
@@ -95,7 +102,8 @@ export async function prepare(
     files: [...found].map(shown),
     remarks: all.map(shown),
     firstError: errors.map(shown)[0],
-    mayLackCode
+    mayLackCode,
+    outsideLinks
   }
 }
 
@@ -103,10 +111,12 @@ export async function prepare(
 export async function inspect(folder: string, recipe: Recipe): Promise<Prepared | null> {
   const files = ownFiles(folder)
   const program = locateInPlace(folder, files, recipe)
-  if (program === null) return null
+  if (program === null || files.some((file) => isDecomposed(file) && !existsSync(join(folder, file.normalize()))))
+    return null
   const used = program.file === null ? [] : new Sources(folder, files, filesOf(recipe)).usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
-  return { program, files, remarks: program.remarks, firstError: undefined, mayLackCode: false }
+  const remarks = [...archiveRemarks(files), ...program.remarks]
+  return { program, files, remarks, firstError: undefined, mayLackCode: false, outsideLinks: [] }
 }
 
 /** Lists a zip archive that may hold a class. One inside another archive is first copied to `copy`. */
@@ -115,6 +125,15 @@ export async function listArchive(entry: FileEntry, copy: string): Promise<Entry
   if (entry.bytes > MAX_INNER_DOWNLOAD_BYTES) throw new Error('it is too large')
   await writeFile(copy, readEntry(entry))
   return listZip(copy)
+}
+
+/** macOS may store an accent apart from its letter. Linux then does not find the name that a program writes. */
+const isDecomposed = (file: string): boolean => file !== file.normalize()
+
+/** Such an archive may be the student's final version. */
+function archiveRemarks(files: readonly string[]): string[] {
+  const archives = files.filter((file) => !file.includes('/') && isPacked(file))
+  return archives.length === 0 ? [] : [`The folder has a program, so nothing in ${fileList(archives)} was graded.`]
 }
 
 /** Shows the files of an archive below the archive's own name. */
@@ -127,7 +146,9 @@ const firstFew = (remarks: readonly string[], what: string): readonly string[] =
 
 function addAlias(path: string, alias: string): void {
   try {
-    if (!existsSync(alias)) copyFileContent(path, alias)
+    if (existsSync(alias)) return
+    mkdirSync(dirname(alias), { recursive: true })
+    copyFileContent(path, alias)
   } catch {
     // The name is too long for this system, so the program cannot use it either.
   }

@@ -41,7 +41,7 @@ export function mayNeedNewerPython(stderr: string): boolean {
   if (NEWER_FEATURES.some((pattern) => pattern.test(error))) return true
   // Since 3.14, an annotation may name a class before its definition.
   const [, name] = /^NameError: name '(\w+)'/.exec(error) ?? []
-  if (name !== undefined) return new RegExp(`(^\\s*\\w+\\s*:|\\bdef\\b.*(:|->)).*\\b${name}\\b`).test(line)
+  if (name !== undefined) return new RegExp(`(^[\\s*]*\\w+\\s*:|\\bdef\\b.*:|->).*\\b${name}\\b`).test(line)
   if (!error.startsWith('SyntaxError')) return false
   return TYPE_PARAMETERS.test(line) || (!error.endsWith("expected ':'") && NEWER_SYNTAX.some((one) => one.test(line)))
 }

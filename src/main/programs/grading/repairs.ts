@@ -1,6 +1,7 @@
 /** Repairs what Windows and downloads do to a submission's scripts: their line endings, and their right to be run. */
 import { chmodSync, closeSync, lstatSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { utimesSync, writeFileSync } from 'node:fs'
+import { extname } from 'node:path'
 
 const MAX_SCRIPT_BYTES = 2 ** 20
 const SHELL_NAME = /\.(ba)?sh$/i
@@ -20,7 +21,9 @@ export function repair(path: string, isRun: boolean): boolean {
   const stats = lstatSync(path)
   if (!stats.isFile()) return false
   const start = startOf(path)
-  if (!isRun && !SHELL_NAME.test(path) && !EXECUTABLE_STARTS.some((one) => start.startsWith(one))) return false
+  // A shell also runs a script without a `#!` line.
+  const isCommand = isRun || extname(path) === '' || SHELL_NAME.test(path)
+  if (!isCommand && !EXECUTABLE_STARTS.some((one) => start.startsWith(one))) return false
   chmodSync(path, stats.mode | 0o100)
   const repaired = repairOf(path)
   if (repaired === null) return false

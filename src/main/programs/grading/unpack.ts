@@ -26,6 +26,9 @@ import {
 export const UNPACK_LIMITS = { bytes: 256 * 2 ** 20, entries: MAX_SUBMISSION_ENTRIES, nestedArchives: 3 }
 
 const UNSUPPORTED = /\.(rar|7z|bz2|xz|zst)$/i
+
+/** Whether a file is an archive, even of a kind that cannot be unpacked. */
+export const isPacked = (name: string): boolean => isArchive(name) || UNSUPPORTED.test(name)
 /** Linux counts bytes, and so may refuse a shorter name. */
 const MAX_NAME_CHARS = 255
 /** Skipping an entry of a tar archive means inflating it, so it may hold only this multiple of the size limit. */
@@ -103,7 +106,7 @@ export class Unpacker {
 
   /** Unpacks the archives among the files that were present. Never rejects. */
   async unpackArchives(): Promise<void> {
-    const archives = [...this.saved].filter((file) => isArchive(file) || UNSUPPORTED.test(file))
+    const archives = [...this.saved].filter(isPacked)
     for (const parts of archives.map((file) => file.split('/')))
       await this.#attempt(parts, true, () => this.#unpack(parts, 0))
   }
