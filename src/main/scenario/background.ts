@@ -19,7 +19,8 @@ export class Background {
   /** The nodes that steps have crashed, in order. One may be up again before its state is read. */
   readonly crashed: Id[] = []
   readonly #driver: ScenarioDriver
-  readonly #running = new Set<Promise<void>>()
+  /** The node that each action moves, if any. */
+  readonly #running = new Map<Promise<void>, Id | undefined>()
 
   constructor(driver: ScenarioDriver) {
     this.#driver = driver
@@ -36,13 +37,18 @@ export class Background {
       })
       .catch((cause: unknown) => this.failures.push(`step ${step}: ${messageOf(cause)}`))
       .then(() => void this.#running.delete(ended))
-    this.#running.add(ended)
+    this.#running.set(ended, node?.id)
     if (node !== undefined) await this.#waitFor(ended, () => node.hasBegun(this.#stateOf(node.id)))
+  }
+
+  /** Waits until the node has finished joining or leaving. A replay may be slower than the run that was recorded. */
+  async arrival(id: Id): Promise<void> {
+    for (const [ended, moved] of [...this.#running]) if (moved === id) await this.#waitFor(ended, () => false)
   }
 
   /** Waits for the actions that are still running. A fault may hold one up for good, so the wait is limited. */
   async end(): Promise<void> {
-    if (this.#running.size > 0) await this.#waitFor(Promise.all(this.#running), () => false)
+    if (this.#running.size > 0) await this.#waitFor(Promise.all(this.#running.keys()), () => false)
   }
 
   async #waitFor(work: Promise<unknown>, isEnough: () => boolean): Promise<void> {

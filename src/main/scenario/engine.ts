@@ -219,7 +219,8 @@ export class Engine {
     return wait === false ? this.#background.start(this.#step, action, node) : action
   }
 
-  #act(step: ScenarioStep, act: NodeAct | 'add', id: Id): Promise<void> {
+  async #act(step: ScenarioStep, act: NodeAct | 'add', id: Id): Promise<void> {
+    if (act === 'leave' || act === 'restart') await this.#background.arrival(id)
     if (act === 'crash') this.#background.crashed.push(id)
     const action = act === 'add' ? this.#driver.add(id) : this.#driver.act(act, id)
     const hasBegun = HAS_BEGUN[act]
@@ -299,6 +300,7 @@ export class Engine {
 
   async #keys(step: ScenarioStep): Promise<void> {
     const from = step.from === undefined ? null : resolve(step.from, this.ring)
+    if (from !== null) await this.#background.arrival(from)
     const { consistency } = step
     if (step.generate !== undefined) await this.#generate(step.generate, step.valueBytes, { from, consistency })
     for (const [key, value] of Object.entries(step.put ?? {}))

@@ -75,6 +75,7 @@ export class ActionLog {
   async writeTo(recorder: ScenarioRecorder): Promise<boolean> {
     const { clock } = this
     const actions = [...this.#actions].filter(({ record }) => record !== null)
+    if (actions.length < this.#actions.size) recorder.omit('an action that had not finished')
     const withSteps = actions.filter(({ isNote }) => !isNote)
     const paces = paced(withSteps, clock.switches)
     let [endsIdeal, lastEndMs] = [this.#startsIdeal, -Infinity]

@@ -59,6 +59,8 @@ export class ActionWatcher {
   #hasLoad: boolean
   /** The keys that were lost at the start; null if the ring had not settled, so that the scenario starts elsewhere. */
   readonly #lostAtStart: number | null
+  /** Whether a crash in real time interrupted a repair, which a replay may have finished by then. */
+  #hasRace = false
 
   /** `onRingEnd` is called if the ring ends first, and with it the recording. */
   constructor(lab: WatchedLab, onRingEnd: () => void) {
@@ -109,6 +111,7 @@ export class ActionWatcher {
     if (recorded === 'bulk') return this.#duringBulk(command, request, run)
     const [before, tasks, from] = [this.#seen(), this.#tasks, this.#moves.count]
     const { writes } = this.#lab.settingsFile.view().kept
+    if (command === 'node.crash' || command === 'node.bulk') this.#hasRace ||= this.#isRepairingFast
     const action = this.#begin()
     const moves = movesOf(command, request)
     if (moves !== null) this.#unanswered.set(action, { moves, from })
@@ -145,6 +148,11 @@ export class ActionWatcher {
   #isSettled(depth: Depth): boolean {
     const { nodes, health, settings, faults, replicaCounts: copies } = this.#lab.model
     return isSettled({ nodes: inRingOrder(nodes.values()), health, settings, faults, copies }, depth)
+  }
+
+  get #isRepairingFast(): boolean {
+    const isSlow = this.#log.clock.switches.at(-1)?.isSlow === true
+    return !isSlow && (this.#lab.model.settings.replicas ?? 1) > 1 && !this.#isSettled('replicas')
   }
 
   /** The keys that steps can lose for good. */
@@ -194,7 +202,7 @@ export class ActionWatcher {
     const recorder = this.#recorder
     const nowMs = this.#log.clock.elapsedMs(model.atMs())
     const isReplaced = this.#ring.aborted
-    const hasLoss = this.#lostKeys > (this.#lostAtStart ?? Infinity) && this.#isSettled('replicas')
+    const hasLoss = !this.#hasRace && this.#lostKeys > (this.#lostAtStart ?? Infinity) && this.#isSettled('replicas')
     if (isReplaced) recorder.omit('everything since the ring was replaced')
     else this.#endTasks()
     for (const [action, { moves, from, to = Infinity }] of this.#unanswered)

@@ -179,6 +179,24 @@ describe('a recorded scenario', () => {
     expect((await user.replay()).steps.at(-1)?.expect?.holds).toBeUndefined()
   })
 
+  test('expects no loss that a race with the repair has decided', async () => {
+    const user = await User.start()
+    await user.record()
+    await user.crashThree(2, 0)
+    await user.rest()
+    expect(user.lab.model.health.lostKeys).toBeGreaterThan(0)
+    expect((await user.replay()).steps.at(-1)?.expect?.holds).toBeUndefined()
+  })
+
+  test('says that it omits a put which is still waiting when the recording stops', async () => {
+    const user = await User.start()
+    await user.record()
+    await ok(user.lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request' }] })
+    void send(user.lab, 'key.put', { key: 'held', value: VALUE })
+    await user.lab.time.pass(10)
+    expect((await user.replay()).warning).toContain('an action that had not finished')
+  })
+
   test.each(['another node', 'the joining node'])('has a join before the crash of %s during it', async (victim) => {
     const user = await User.start()
     const [other = ''] = user.ids()
@@ -259,6 +277,11 @@ describe('a scenario', () => {
     const { events } = await ok(slow.lab, 'record.tape', { events: 5000 })
     const crash = events.find((one) => one.type === 'user' && one.action === 'node.crash')!
     expect(endOf((await new User(slow.lab).fork(crash.atMs - 500)).same).health.lostKeys).toBe(lostKeys)
+  })
+
+  test('lets a node finish its leave before it restarts', async () => {
+    const steps = [{ slowMessages: true }, { leave: 'n1', wait: false }, { restart: 'n1' }, { expect: { live: 6 } }]
+    expect((await play(scenarioOf(...steps))).failures).toEqual([])
   })
 
   test('fails if an action fails that its step did not wait for', async () => {
