@@ -155,7 +155,7 @@ function ZoomButtons({ zoom, onZoom }: { zoom: number; onZoom: (zoom: number) =>
 
 /** Memoized, because a thousand requests stay the same while the rows of other traffic change with every batch. */
 const Row = memo(function Row({ row, isShown }: { row: TraceRow; isShown: boolean }) {
-  const { trace, kind, method, key, from, startedMs, tookMs, calls, hasFailed } = row
+  const { trace, kind, method, key, from, startedMs, tookMs, calls, hasFailed, failedHops } = row
   return (
     <li>
       <button type="button" aria-pressed={isShown} title={traceWords(row)} onClick={() => showTrace(trace)}>
@@ -164,8 +164,8 @@ const Row = memo(function Row({ row, isShown }: { row: TraceRow; isShown: boolea
           {`${kind === 'request' ? method : kind} ${key ?? nodeLabel(from)}`}
           {key === null ? null : <span className="hint">{` from ${nodeLabel(from)}`}</span>}
         </span>
-        <span className={hasFailed ? 'num tone-bad' : 'num'}>
-          {calls?.count ?? (hasFailed ? <X size={12} role="img" aria-label="failed" /> : null)}
+        <span className={hasFailed || failedHops > 0 ? 'num tone-bad' : 'num'}>
+          {calls?.count ?? (hasFailed ? <X size={12} role="img" aria-label="failed" /> : failedHops || null)}
         </span>
         <span className="num hint">{millis(tookMs)}</span>
       </button>
@@ -173,9 +173,11 @@ const Row = memo(function Row({ row, isShown }: { row: TraceRow; isShown: boolea
   )
 })
 
-function traceWords({ kind, method, key, from, startedMs, calls, hasFailed, tookMs }: TraceRow): string {
+function traceWords({ kind, method, key, from, startedMs, calls, hasFailed, failedHops, tookMs }: TraceRow): string {
+  const detours = failedHops === 0 ? '' : `, ${plural(failedHops, 'hop')} failed`
   const when = `from ${nodeLabel(from)} at ${clockTime(startedMs)}`
-  if (calls === null) return `${method} ${key} ${when}: ${hasFailed ? 'failed after' : 'took'} ${millis(tookMs)}`
+  if (calls === null)
+    return `${method} ${key} ${when}: ${hasFailed ? 'failed after' : 'took'} ${millis(tookMs)}${detours}`
   const failed = hasFailed ? `, ${calls.failed} failed` : ''
   return `${kind} ${method} ${when}: ${plural(calls.count, 'call')} to ${plural(calls.nodes, 'node')} in ${millis(tookMs)}${failed}`
 }

@@ -101,6 +101,12 @@ describe('the list', () => {
     expect(callRows(EMPTY_LAB, log, ALL, [request])).toMatchObject([{ trace: 2 }])
   })
 
+  it('counts the failed hops of a request that succeeded', () => {
+    const path = [false, true].map((ok) => ({ to: '5e91', ok }))
+    const [row] = requestRows([{ ...request, ok: true, path } as LookupView], ALL)
+    expect(row).toMatchObject({ hasFailed: false, failedHops: 1 })
+  })
+
   it('keeps the row of a request when another one arrives', () => {
     expect(requestRows([request, { ...request, trace: 3 }], ALL)[1]).toBe(requestRows([request], ALL)[0])
   })
@@ -113,7 +119,7 @@ describe('the list', () => {
 
   it('finds a request by the calls that it made, and by no others', () => {
     const put = { ...request, op: 'put', copies: { held: 2, of: 3 } } as LookupView
-    const calls = [{ ...call(1, 0, '8f22', '7777', 100, { method: 'confirm' }), type: 'rpc' } as Recorded]
+    const calls = [{ ...call(1, 0, '8f22', '7777', 100, { method: 'confirm' }), type: 'rpc', atMs: 102 } as Recorded]
     const count = (filter: object): number => requestRows([put], { ...ALL, ...filter }, calls).length
     expect([{ method: 'Confirm' }, { node: '7777' }, { method: 'replicate' }].map(count)).toEqual([1, 1, 0])
   })

@@ -23,6 +23,8 @@ export interface TraceRow {
   /** Null for a user's request, whose calls are fetched when it is opened. */
   calls: { count: number; failed: number; nodes: number } | null
   hasFailed: boolean
+  /** The hops of a user's request that got no answer. */
+  failedHops: number
 }
 
 /** An empty field matches all traces. */
@@ -60,9 +62,10 @@ const rowsOfRequests = new WeakMap<LookupView, TraceRow>()
 function requestRow(request: LookupView, trace: number): TraceRow {
   const known = rowsOfRequests.get(request)
   if (known !== undefined) return known
-  const { op, key, target, origin, atMs, tookMs, ok } = request
+  const { op, key, target, origin, atMs, tookMs, ok, path } = request
   const about = { trace, kind: 'request', method: op, key: key === null ? keyLabel(target) : keyText(key) }
-  const row = { ...about, from: origin, startedMs: atMs, tookMs, calls: null, hasFailed: !ok }
+  const failedHops = path.filter((hop) => !hop.ok).length
+  const row = { ...about, from: origin, startedMs: atMs, tookMs, calls: null, hasFailed: !ok, failedHops }
   rowsOfRequests.set(request, row)
   return row
 }
@@ -152,7 +155,8 @@ function rowOf(clock: NodeClock, trace: number, calls: readonly RpcEvent[], oper
     startedMs: first.startedMs,
     tookMs: nodeMsBetween(clock, first.startedMs, endMs),
     calls: { count: calls.length, failed, nodes: new Set(calls.flatMap(({ from, to }) => [from, to])).size },
-    hasFailed: failed > 0
+    hasFailed: failed > 0,
+    failedHops: 0
   }
 }
 
