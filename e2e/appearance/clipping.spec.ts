@@ -26,7 +26,7 @@ test.describe('on a phone', () => {
   })
 
   test.describe('with 16 nodes', () => {
-    test.use({ ring: RING_16 })
+    test.use({ seed: RING_16 })
 
     test('the labels of Keys per node do not overlap', async ({ win, page }) => {
       await win.showTab('Statistics')

@@ -35,7 +35,9 @@ describe.runIf(CAN_RUN)('how to check', TEST_OPTIONS, () => {
         await lab.untilListed({ id: idOf(3) })
         await lab.call('node.declareGone', { node: idOf(3), confirm: true })
       }
-      await operator.expectStatus(AT, 0, /^(?![^]*(?:node-3\S+ {2}|silent))/)
+      // Unless it is declared gone, the next restart would wait for its folder, which status says.
+      const pattern = how === 'is declared gone' ? /^(?![^]*(?:node-3|silent))/ : /^(?![^]*(?:node-3\S+ {2}|silent))/
+      await operator.expectStatus(AT, 0, pattern)
       expect(nodes[3]?.child.exitCode).toBeNull()
     }
   )

@@ -107,8 +107,8 @@ export class Restart implements RestartGate {
 
   get #standing(): Omit<Standing, 'isSaved'> {
     const silent = (this.#silent ?? []).slice(0, MAX_SILENT)
-    const copies = { replicas: this.#deps.ring.replicas, setsReplicas: this.#options.setsReplicas === true }
-    return { phase: this.#phase, disk: this.#keeper.disk, ...copies, silent }
+    const { setsReplicas = false } = this.#options
+    return { phase: this.#phase, disk: this.#keeper.disk, replicas: this.#deps.ring.replicas, setsReplicas, silent }
   }
 
   get #phase(): Phase {

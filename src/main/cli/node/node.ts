@@ -85,7 +85,6 @@ async function runNode(flags: Flags): Promise<number> {
     self = { id: saved?.id ?? options.id ?? hashId(options.space, server.address), address: server.address }
     placement = await placeNode({
       ...options,
-      hasReplicas: options.replicas !== undefined,
       caller: { self, space: options.space, credentials, network: GRPC_NETWORK },
       saved,
       fixedAddress: options.listen.port === 0 ? undefined : server.address,

@@ -16,8 +16,8 @@ export interface PlacementOptions extends Omit<IdentitySources, 'joined'> {
   readonly caller: Caller
   /** The `--join` addresses. */
   readonly join: readonly string[]
-  /** Whether `--replicas` was given. */
-  readonly hasReplicas: boolean
+  /** The value of `--replicas`, if it was given. */
+  readonly replicas?: number | undefined
   readonly torusToken: string | undefined
   /** Present if a parent process started the node. The parent names its contacts, also after a restart. */
   readonly parent: { readonly ringId?: string | undefined } | undefined
@@ -68,7 +68,7 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   const seeds = named?.seed == null ? [] : [named.seed, ...named.refs]
   const mayBeFirst = join.length === 0 && options.fixedAddress !== undefined
   const isFirst = join.length === 0
-  const setsReplicas = isFirst && options.hasReplicas
+  const setsReplicas = isFirst && options.replicas !== undefined
   const rejoin = new Rejoin({
     caller,
     ring,
