@@ -1,4 +1,4 @@
-# Tests each push, each suite on the systems that it fits; a tag such as v0.8.0 also builds the installers and puts them into a draft release.
+# Tests each push, each suite on the systems that it fits; a tag such as v0.9.0 also builds the installers and puts them into a draft release.
 name: build
 
 on:
@@ -61,7 +61,7 @@ jobs:
         working-directory: dist
         run: |
           sudo apt-get update
-          yes | sudo apt install ./torus-lab-0.8.0-amd64.deb
+          yes | sudo apt install ./torus-lab-0.9.0-amd64.deb
           torus-lab --version
       - if: failure()
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2

@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites>
-  <testsuite name="solved_71" tests="2" failures="0" time="1.559" errors="0">
-    <testcase classname="solved_71" name="Level 1: One node (program, seed 1)" time="0.411"/>
-    <testcase classname="solved_71" name="Level 2: A ring (program, seed 1)" time="1.149"/>
+  <testsuite name="solved_71" tests="2" failures="0" time="1.314" errors="0">
+    <testcase classname="solved_71" name="Level 1: One node (program, seed 1)" time="0.282"/>
+    <testcase classname="solved_71" name="Level 2: A ring (program, seed 1)" time="1.032"/>
   </testsuite>
-  <testsuite name="starter_72" tests="2" failures="2" time="0.398" errors="0">
-    <testcase classname="starter_72" name="Level 1: One node (program, seed 1)" time="0.197">
+  <testsuite name="starter_72" tests="2" failures="2" time="0.297" errors="0">
+    <testcase classname="starter_72" name="Level 1: One node (program, seed 1)" time="0.185">
       <failure message="64cf started 60 rounds ago and still reports no successor. It has no contact, so it must create the ring. The handler involved is `start`.">64cf started 60 rounds ago and still reports no successor. It has no contact, so it must create the ring. The handler involved is `start`.</failure>
     </testcase>
-    <testcase classname="starter_72" name="Level 2: A ring (program, seed 1)" time="0.202">
+    <testcase classname="starter_72" name="Level 2: A ring (program, seed 1)" time="0.112">
       <failure message="24cf started 60 rounds ago and still reports no successor. It has no contact, so it must create the ring. The handler involved is `start`.">24cf started 60 rounds ago and still reports no successor. It has no contact, so it must create the ring. The handler involved is `start`.</failure>
     </testcase>
   </testsuite>
