@@ -7,6 +7,7 @@ import { buildVirtualLab, ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { inRoot, runScript, runTool, print } from './lib/project.mjs'
 import { setUpChromium } from './lib/setup.mjs'
+import { ensureWebBuilt } from './lib/web-files.mjs'
 
 const SETS = {
   shots: { folder: 'docs/images', args: ['--project=shots'] },
@@ -20,6 +21,7 @@ await runScript(async () => {
   await ensureInstalled()
   await ensureBuilt()
   await buildVirtualLab()
+  await ensureWebBuilt()
   const { path, missing } = await setUpChromium()
   if (missing !== undefined) throw new Error(missing)
   const given = process.argv.slice(2)
