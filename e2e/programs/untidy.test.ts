@@ -50,15 +50,23 @@ const FOLDERS: Record<string, Untidy> = {
     finish: (at) => utimesSync(at('out'), LONG_AGO, LONG_AGO)
   },
   'virtual-environment': {
-    files: { ...PLAIN, 'env/pyvenv.cfg': '', 'env/lib/other.py': BROKEN },
+    files: { ...PLAIN, 'env/pyvenv.cfg': '', 'env/lib/python3.11/site-packages/other.py': BROKEN },
     links: { 'env/bin/python': process.execPath }
   },
   'inside-its-environment': { files: { ...PLAIN, 'pyvenv.cfg': '' } },
   'project-with-its-environment': {
-    files: { ...runs('chord/node.py'), 'chord/pyvenv.cfg': '', 'chord/node.py': NODE }
+    files: {
+      ...runs('chord/node.py'),
+      'chord/pyvenv.cfg': '',
+      'chord/node.py': NODE.replace('import ', 'import lib.util, '),
+      'chord/lib/util.py': ''
+    }
   },
   'accent-from-macos': {
     files: { ...PLAIN, 'node.py': `${NODE}\n`.replace('import ', 'import caf\u00e9, '), 'cafe\u0301.py': '' }
+  },
+  'accent-that-no-code-names': {
+    files: { ...PLAIN, ...runs('node.py', 'set -- *.c; [ $# = 1 ] || exit'), 're\u0301seau.c': '' }
   },
   'unsupported-archive': { files: { ...PLAIN, 'logs.7z': '' } },
   backup: { files: { ...PLAIN, 'backup.zip': zip({ 'node.py': BROKEN }), 'cut.zip': 'PK' } },
@@ -138,11 +146,20 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     const lazy = NODE.replace('node.store[body["key"]] = ', '__import__("util"); node.store[body["key"]] = ')
     const util = join(folderWith('shared', 'util.py', ''), 'util.py')
     create('../more/link', { files: { ...PLAIN, 'node.py': lazy }, links: { 'util.py': util } })
+    const raising = NODE.replace('node.store[body["key"]] = ', '1 / 0; node.store[body["key"]] = ')
+    create('../more/log', { files: { ...PLAIN, 'node.py': raising }, links: { 'node.log': util } })
     create('../more/script', { files: { 'run.sh': 'exec ./start\n', start: `exec ${PYTHON} a.py\n`, 'a.py': NODE } })
     expect(await rowsOf('more/* --no-isolate')).toMatchObject([
       { status: 'needs attention', remarks: expect.stringContaining('may need util.py') },
+      { status: 'graded', score: '0' },
       { status: 'graded', score: '1' }
     ])
+  })
+
+  test('run in place beside a file with an accent that no code names', async () => {
+    create('../near/ann', { files: { ...runs('../shared.py'), 're\u0301sume\u0301.pdf': '' } })
+    writeFileSync(join(scratch, 'near/shared.py'), NODE)
+    expect(await rowsOf('near/ann --program "sh run.sh"')).toMatchObject([{ score: '1' }])
   })
 
   test('from Moodle need attention if an uploaded archive has another program', async () => {

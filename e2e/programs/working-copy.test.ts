@@ -115,9 +115,12 @@ test.skipIf(process.platform === 'win32')('a copy can be changed, and only its s
   expect(['bin/go', 'data'].map((file) => statSync(join(ada!.root, file)).mode & 0o777)).toEqual([0o744, 0o644])
 })
 
-test('a virtual environment of any name is not copied', async () => {
-  const [ada] = await prepareClass(folderOf({ 'ada/node.py': '', 'ada/env/pyvenv.cfg': '', 'bob/node.py': '' }))
-  expect(readdirSync(ada!.root)).toEqual(['node.py'])
+test('the interpreter and packages of a virtual environment of any name are not copied', async () => {
+  const parts = ['pyvenv.cfg', 'bin/python3', 'bin/activate', 'lib/python3.12/site-packages/six.py']
+  const environment = Object.fromEntries(parts.map((part) => [`ada/env/${part}`, '']))
+  const [ada] = await prepareClass(folderOf({ 'ada/node.py': '', ...environment, 'bob/node.py': '' }))
+  const files = readdirSync(ada!.root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+  expect(files.map(({ name }) => name).sort()).toEqual(['node.py', 'pyvenv.cfg'])
 })
 
 describe.skipIf(lacks('python3'))('a program', () => {

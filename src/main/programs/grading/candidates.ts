@@ -1,5 +1,5 @@
 /** Finds the files of a submission that could be its program, and tells them from modules, tests and tools. */
-import { readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
 import { decodeLeniently } from '../../../shared/util/text'
 import { wordsOf } from '../launch'
@@ -74,6 +74,22 @@ export class Sources {
   /** Whether the file, or one that it uses, has code for the protocol. */
   speaksProtocol(file: string): boolean {
     return [...this.usedBy([file])].some((one) => this.#textOf(one).includes(PROTOCOL_WORD))
+  }
+
+  /**
+   * The files that the code names only in another Unicode form. macOS may store an accent apart from its letter, and
+   * Linux then does not find the name that a program writes.
+   */
+  namedWithComposedAccents(files: readonly string[]): string[] {
+    const isIn = (among: readonly string[], name: string): boolean =>
+      among.some((file) => withoutComments(this.#textOf(file)).includes(name))
+    const isMisnamed = (name: string): boolean =>
+      name !== name.normalize() &&
+      isIn(this.#sources, name.normalize()) &&
+      !isIn([...this.#sources, ...this.#otherFiles], name)
+    return files.filter(
+      (file) => withoutType(file).split('/').some(isMisnamed) && !existsSync(pathBelow(this.#root, file.normalize()))
+    )
   }
 
   /** The student's nodes other than `used`, without the modules that one of them imports. */

@@ -6,7 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 import { isLitter, MAX_SUBMISSION_ENTRIES } from './entries'
 import { isForeignFolder } from './locate'
 
-const ENVIRONMENT_PARTS = /^(bin|scripts|lib|lib64|include|share|etc)$/i
+const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\/(python|pip|activate)[\d.]*(\.\w+)?)$/i
 
 /** The paths have `/` between their parts. */
 export interface Copy {
@@ -30,7 +30,7 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
     if (name !== '' && !keepsLitter && isLitter(basename(from))) return false
     const stats = name === '' ? statSync(top) : statsToCopy(top, from)
     if (stats === null) {
-      if (isLink(from)) outsideLinks.push(name.replaceAll(sep, '/'))
+      if (isLink(from) && !isEnvironmentPart(top, from)) outsideLinks.push(name.replaceAll(sep, '/'))
       return false
     }
     if (!stats.isSymbolicLink()) copied.set(name, stats)
@@ -73,9 +73,10 @@ export function ownFiles(folder: string): string[] {
 /** Describes an entry below `top` without following it; null if a copy leaves it out. */
 function statsToCopy(top: string, path: string): Stats | null {
   try {
+    if (isEnvironmentPart(top, path)) return null
     const stats = lstatSync(path)
     if (stats.isSymbolicLink()) return isInside(top, targetOf(path)) ? stats : null
-    if (stats.isDirectory() ? isEnvironmentPart(top, path) : !stats.isFile()) return null
+    if (!stats.isDirectory() && !stats.isFile()) return null
     accessSync(path, stats.isFile() ? constants.R_OK : constants.R_OK | constants.X_OK)
     return stats
   } catch {
@@ -86,10 +87,16 @@ function statsToCopy(top: string, path: string): Stats | null {
 
 /**
  * A virtual environment works only at its own path. After `python -m venv .`, its folder holds the program too, so only
- * the environment's subfolders are left out.
+ * its interpreter and packages are left out.
  */
-const isEnvironmentPart = (top: string, folder: string): boolean =>
-  ENVIRONMENT_PARTS.test(basename(folder)) && dirname(folder) !== top && existsSync(join(folder, '..', 'pyvenv.cfg'))
+function isEnvironmentPart(top: string, path: string): boolean {
+  const environment = dirname(dirname(path))
+  return (
+    ENVIRONMENT_PARTS.test(`${basename(dirname(path))}/${basename(path)}`) &&
+    isInside(top, dirname(environment)) &&
+    existsSync(join(environment, 'pyvenv.cfg'))
+  )
+}
 
 function isLink(path: string): boolean {
   try {

@@ -216,13 +216,14 @@ export class Grader {
     return mayLackFile ? 'The program failed a level, and not all of its files were unpacked.' : null
   }
 
-  /** Whether a failure names the file, as an import error does. */
+  /** Whether a failure says that the file or its module is missing. */
   #failsToFind(path: string): boolean {
     const { name } = posix.parse(path)
     const texts = this.#results.flatMap(({ failure }) =>
       failure === null ? [] : [failure.text, failure.step?.stderr ?? '']
     )
-    return texts.some((text) => text.split(/[\s'"`/.:]/).includes(name))
+    const errors = texts.flatMap((text) => text.match(/(?<=No module named|Cannot find|No such file).*/gi) ?? [])
+    return errors.some((error) => error.split(/[\s'"`/\\.:]/).includes(name))
   }
 
   /** Another of the student's programs might have earned the points that this one lost. */

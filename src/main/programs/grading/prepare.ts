@@ -1,5 +1,5 @@
 /** Makes the working copy of a submission: copies or unpacks it, repairs its scripts, and finds its program. */
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
@@ -53,7 +53,7 @@ export async function prepare(
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
   const { files: copied, outsideLinks } = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
   const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
-  const own = folder === null ? [] : ownFiles(root)
+  const own = folder === null ? [] : composeAccents(root, ownFiles(root), programNames)
   // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
   const hasUploadedArchive = student !== null && own.some(isPacked)
   const inPlace = ready === null || hasUploadedArchive ? null : locateInPlace(root, own, ready)
@@ -75,7 +75,6 @@ export async function prepare(
     program = [...errors.slice(0, cause instanceof NoProgram ? 1 : 0), cause.message].join(' ')
   }
   for (const [alias, file] of aliases) if (saved.has(file)) addAlias(pathBelow(root, file), pathBelow(root, alias))
-  for (const file of own.filter(isDecomposed)) addAlias(join(root, file), join(root, file.normalize()))
   const all = [
     ...remarks,
     ...(unpacks ? [] : archiveRemarks(own)),
@@ -111,9 +110,9 @@ export async function prepare(
 export async function inspect(folder: string, recipe: Recipe): Promise<Prepared | null> {
   const files = ownFiles(folder)
   const program = locateInPlace(folder, files, recipe)
-  if (program === null || files.some((file) => isDecomposed(file) && !existsSync(join(folder, file.normalize()))))
-    return null
-  const used = program.file === null ? [] : new Sources(folder, files, filesOf(recipe)).usedBy([program.file])
+  const sources = new Sources(folder, files, filesOf(recipe))
+  if (program === null || sources.namedWithComposedAccents(files).length > 0) return null
+  const used = program.file === null ? [] : sources.usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
   const remarks = [...archiveRemarks(files), ...program.remarks]
   return { program, files, remarks, firstError: undefined, mayLackCode: false, outsideLinks: [] }
@@ -127,8 +126,16 @@ export async function listArchive(entry: FileEntry, copy: string): Promise<Entry
   return listZip(copy)
 }
 
-/** macOS may store an accent apart from its letter. Linux then does not find the name that a program writes. */
-const isDecomposed = (file: string): boolean => file !== file.normalize()
+/** Gives the files of a copy the names that its code uses, and returns the new list. */
+function composeAccents(root: string, files: readonly string[], programNames: readonly string[]): string[] {
+  const misnamed = new Set(new Sources(root, files, programNames).namedWithComposedAccents(files))
+  for (const file of misnamed) {
+    const path = join(root, file.normalize())
+    mkdirSync(dirname(path), { recursive: true })
+    renameSync(join(root, file), path)
+  }
+  return files.map((file) => (misnamed.has(file) ? file.normalize() : file))
+}
 
 /** Such an archive may be the student's final version. */
 function archiveRemarks(files: readonly string[]): string[] {
