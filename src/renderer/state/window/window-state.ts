@@ -137,8 +137,8 @@ export interface RequestForm {
   ttl: string
   /** Null uses the lab's settings. */
   consistency: Consistencies | null
-  /** The fields as they were filled from the key's record. */
-  filled: Partial<Pick<RequestForm, 'value' | 'ttl'>>
+  /** The fields that were filled from the key's record, and that the user has not edited since. */
+  filled: readonly ('value' | 'ttl')[]
 }
 
 /** The outcome of the last request. */
@@ -202,7 +202,7 @@ export const EMPTY_REQUEST: RequestForm = {
   file: null,
   ttl: '',
   consistency: null,
-  filled: {}
+  filled: []
 }
 
 /** The request that the bar shows while its options are closed: a get. */
@@ -212,14 +212,21 @@ export const withoutOptions = ({ key, from }: RequestForm): RequestForm => ({ ..
 export const hasValue = ({ op, encoding, value, file }: RequestForm): boolean =>
   op === 'put' && (file !== null || (encoding === 'base64' ? value.trim() : value) !== '')
 
-/** Whether closing the form would discard a value that the user has entered. */
+/** Whether closing the form would discard a value that the user has entered, or given an expiry. */
 export const hasOwnValue = (form: RequestForm): boolean =>
-  hasValue(form) && (form.file !== null || form.value !== form.filled.value)
+  hasValue(form) && (!form.filled.includes('value') || (form.ttl !== '' && !form.filled.includes('ttl')))
+
+/** The form after a change. A field that is changed no longer counts as filled. */
+export const edited = (form: RequestForm, change: Partial<RequestForm>): RequestForm => ({
+  ...form,
+  filled: form.filled.filter((field) => !(field in change)),
+  ...change
+})
 
 /** The form with another key. What was filled from one key's record must not be stored under another. */
 export function withKey(form: RequestForm, key: string): RequestForm {
-  const value = hasValue(form) && !hasOwnValue(form) && ({ value: '', encoding: 'text' } as const)
-  return { ...form, ...value, key, ttl: form.ttl === form.filled.ttl ? '' : form.ttl, filled: {} }
+  const value = form.filled.includes('value') && ({ value: '', encoding: 'text' } as const)
+  return { ...form, ...value, key, ttl: form.filled.includes('ttl') ? '' : form.ttl, filled: [] }
 }
 
 /** Whether the form is a put that would store an empty value. */
