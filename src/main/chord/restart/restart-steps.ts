@@ -62,11 +62,21 @@ export function isOnRing(contact: Contact): boolean {
   return phase === 'closed' || phase === 'serving' || phase === 'no-roster'
 }
 
-/** The number of copies that an operator has set at a node, or else that of the first of `named`; 0 if neither answers. */
-export function replicasAmong(contacts: readonly Contact[], named: readonly NodeRef[]): number {
+/**
+ * The number of copies that an operator has set at a node, or else that of the first of `named` that is a holder; 0 if
+ * neither answers. Any other node has only a default or an outdated number.
+ */
+export function replicasAmong(
+  contacts: readonly Contact[],
+  named: readonly NodeRef[],
+  holders: readonly Folder[]
+): number {
   const standings = contacts.flatMap((one) => standingOf(one) ?? [])
   const isNamed = ({ node }: Contact): boolean => named.some(({ address }) => address === node.address)
-  const [ofNamed] = contacts.filter(isNamed).flatMap((one) => standingOf(one) ?? [])
+  const ofNamed = contacts
+    .filter(isNamed)
+    .flatMap((one) => standingOf(one) ?? [])
+    .find(({ disk }) => holders.length === 0 || holders.some((holder) => holder.disk === disk))
   return (standings.find(({ setsReplicas }) => setsReplicas) ?? ofNamed)?.replicas ?? 0
 }
 

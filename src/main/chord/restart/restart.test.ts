@@ -164,16 +164,35 @@ test('folders without a roster wait for their former neighbours, and then start 
   expect(await answers(ring, 'abc')).toEqual(['first'])
 })
 
+const copiesOn = (ring: FolderRing) => [
+  ...new Set([...ring.nodes.values()].flatMap((node) => node.views()!.map(({ members }) => members.length)))
+]
+
 test.each(['stop', 'kill'] as const)('after a %s, the number of copies comes from the first node', async (end) => {
   const ring = await filled('abcde', { replicas: 2 })
   await ring[end]('abcde')
   expect(savedRoster(ring.durableState.get(ring.hash('c'))!, '')?.replicas).toBe(2)
-  ring.launch('a')
+  // After a stop, the first node has left, and only a number that it is given counts.
+  ring.launch('a', { setsReplicas: end === 'stop' })
   ring.replicas = 3
   await ring.run('bcde')
-  const sizes = [...ring.nodes.values()].flatMap((node) => node.views()!.map(({ members }) => members.length))
-  expect(new Set(sizes)).toEqual(new Set([2]))
+  expect(copiesOn(ring)).toEqual([2])
 })
+
+test.each([true, false])(
+  'a first node that holds no keys does not impose its default number of copies (with a folder: %s)',
+  async (hasFolder) => {
+    const ring = await filled('abcde', { replicas: 2 })
+    await ring.stop('a')
+    ring.kill('bcde')
+    ring.replicas = 3
+    ring.launch('a', { hasFolder, formerPeers: 'bcde' })
+    ring.replicas = 2
+    await ring.run('bcde')
+    await ring.clock.run(30_000)
+    expect(copiesOn(ring)).toEqual([2])
+  }
+)
 
 test.each([...'abc'])(
   'if no node is told to join another, the number of copies that %s is given holds',
@@ -184,8 +203,7 @@ test.each([...'abc'])(
     ring.replicas = 2
     await ring.run(name, { isFirst: true, setsReplicas: true })
     await ring.clock.run(30_000)
-    const sizes = [...ring.nodes.values()].flatMap((node) => node.views()!.map(({ members }) => members.length))
-    expect(new Set(sizes)).toEqual(new Set([2]))
+    expect(copiesOn(ring)).toEqual([2])
   }
 )
 

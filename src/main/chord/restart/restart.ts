@@ -162,7 +162,7 @@ export class Restart implements RestartGate {
       await membership.unlessStopped(this.#restoreTombstones(found))
       // Any holder may start the ring, but the number of copies comes from the first node.
       if (setsReplicas !== true)
-        ring.changeReplicas(steps.replicasAmong(found, isFirst ? [] : contacts) || ring.replicas)
+        ring.changeReplicas(steps.replicasAmong(found, isFirst ? [] : contacts, keeper.roster.holders) || ring.replicas)
       this.#silent = steps.silentAmong(formerPeers, keeper.roster.folders, found)
       const reported = found.flatMap((one) => steps.standingOf(one)?.silent ?? [])
       const silent = [...this.#silent, ...reported].map((node): MissingNode => ({ node, why: 'silent' }))
