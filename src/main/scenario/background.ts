@@ -10,6 +10,7 @@ const REPORT_MS = 200
 /** The node that an action moves, and the test of its state that tells when the action has begun. */
 export interface Moved {
   id: Id
+  isLeaving: boolean
   hasBegun(state: NodeState | undefined): boolean
 }
 
@@ -20,7 +21,7 @@ export class Background {
   readonly crashed: Id[] = []
   readonly #driver: ScenarioDriver
   /** The node that each action moves, if any. */
-  readonly #running = new Map<Promise<void>, Id | undefined>()
+  readonly #running = new Map<Promise<void>, Moved | undefined>()
 
   constructor(driver: ScenarioDriver) {
     this.#driver = driver
@@ -37,18 +38,28 @@ export class Background {
       })
       .catch((cause: unknown) => this.failures.push(`step ${step}: ${messageOf(cause)}`))
       .then(() => void this.#running.delete(ended))
-    this.#running.set(ended, node?.id)
+    this.#running.set(ended, node)
     if (node !== undefined) await this.#waitFor(ended, () => node.hasBegun(this.#stateOf(node.id)))
   }
 
-  /** Waits until the node has finished joining or leaving. A replay may be slower than the run that was recorded. */
-  async arrival(id: Id): Promise<void> {
-    for (const [ended, moved] of [...this.#running]) if (moved === id) await this.#waitFor(ended, () => false)
+  /** Waits until the node has finished joining. A replay may be slower than the run that was recorded. */
+  arrival(id: Id): Promise<void> {
+    return this.#endOf((moved) => moved.id === id && !moved.isLeaving)
+  }
+
+  /** Waits until the node has finished joining or leaving. */
+  rest(id: Id): Promise<void> {
+    return this.#endOf((moved) => moved.id === id)
   }
 
   /** Waits for the actions that are still running. A fault may hold one up for good, so the wait is limited. */
   async end(): Promise<void> {
     if (this.#running.size > 0) await this.#waitFor(Promise.all(this.#running.keys()), () => false)
+  }
+
+  async #endOf(isAwaited: (moved: Moved) => boolean): Promise<void> {
+    for (const [ended, moved] of [...this.#running])
+      if (moved !== undefined && isAwaited(moved)) await this.#waitFor(ended, () => false)
   }
 
   async #waitFor(work: Promise<unknown>, isEnough: () => boolean): Promise<void> {

@@ -220,11 +220,11 @@ export class Engine {
   }
 
   async #act(step: ScenarioStep, act: NodeAct | 'add', id: Id): Promise<void> {
-    if (act === 'leave' || act === 'restart') await this.#background.arrival(id)
+    if (act === 'leave' || act === 'restart') await this.#background.rest(id)
     if (act === 'crash') this.#background.crashed.push(id)
     const action = act === 'add' ? this.#driver.add(id) : this.#driver.act(act, id)
     const hasBegun = HAS_BEGUN[act]
-    return hasBegun === undefined ? action : this.#finish(step, action, { id, hasBegun })
+    return hasBegun === undefined ? action : this.#finish(step, action, { id, isLeaving: act === 'leave', hasBegun })
   }
 
   /** A caption describes its step, so it appears only once the step is due. */

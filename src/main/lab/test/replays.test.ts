@@ -284,6 +284,11 @@ describe('a scenario', () => {
     expect((await play(scenarioOf(...steps))).failures).toEqual([])
   })
 
+  test('writes from a node that is still leaving', async () => {
+    const steps = [{ slowMessages: true }, { leave: 'n1', wait: false }, { put: { k: 'v' }, from: 'n1' }]
+    expect((await play(scenarioOf(...steps))).failures).toEqual([])
+  })
+
   test('fails if an action fails that its step did not wait for', async () => {
     const cut = { preset: { preset: 'isolated', nodes: 'n0' } }
     const { failures } = await play(scenarioOf(cut, { put: { a: '1' }, from: 'n0', wait: false }, { after: 1 }))
