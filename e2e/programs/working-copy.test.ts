@@ -109,10 +109,12 @@ describe.skipIf(process.platform === 'win32')('links', () => {
 })
 
 test.skipIf(process.platform === 'win32')('a copy can be changed, and only its scripts become executable', async () => {
-  const folder = folderOf({ 'ada/node.py': '', 'ada/bin/go': '#!/bin/sh\r\n', 'ada/data': '', 'bob/node.py': '' })
-  for (const file of ['bin/go', 'data']) chmodSync(join(folder, 'ada', file), 0o444)
+  const files = { 'ada/bin/go.py': '#!/bin/sh\r\n', 'ada/start': 'exec bin/go.py\n', 'ada/data.txt': '' }
+  const folder = folderOf({ ...files, 'ada/node.py': '', 'bob/node.py': '' })
+  for (const file of Object.keys(files)) chmodSync(join(folder, file), 0o444)
   const [ada] = await prepareClass(folder)
-  expect(['bin/go', 'data'].map((file) => statSync(join(ada!.root, file)).mode & 0o777)).toEqual([0o744, 0o644])
+  const modes = ['bin/go.py', 'start', 'data.txt'].map((file) => statSync(join(ada!.root, file)).mode & 0o777)
+  expect(modes).toEqual([0o744, 0o744, 0o644])
 })
 
 test('the interpreter and packages of a virtual environment of any name are not copied', async () => {
