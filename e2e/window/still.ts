@@ -3,7 +3,7 @@
  * times, rates) are replaced by fixed ones; the rest passes through. The stream can be stopped at a chosen batch.
  */
 import type { Page } from '@playwright/test'
-import type { NodeDetail } from '../../src/shared/api/responses'
+import type { KeyHistoryView, NodeDetail } from '../../src/shared/api/responses'
 import type { CommandName, Responses } from '../../src/shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
 import type { Recorded } from '../../src/shared/model/events'
@@ -131,6 +131,7 @@ class Steady {
     if (!frame.reply.ok) return frame
     const { value } = frame.reply as { value: object }
     if ('events' in value) return { ...frame, reply: { ok: true, value: { ...value, events: [] } } }
+    if ('changes' in value) return { ...frame, reply: { ok: true, value: keyHistory(value as KeyHistoryView) } }
     if ('path' in value) return { ...frame, reply: { ok: true, value: lookup(value as LookupView) } }
     if ('recentRpcs' in value)
       return { ...frame, reply: { ok: true, value: { ...value, view: this.#node((value as NodeDetail).view) } } }
@@ -163,6 +164,12 @@ const lookup = <T extends LookupView>(view: T): T => ({
   atMs: AT_MS,
   tookMs: view.path.length,
   path: view.path.map((hop, i) => ({ ...hop, tookMs: 0.5 + i / 4 }))
+})
+
+/** A copy that is older than the pinned start of its node would be shown as read from disk. */
+const keyHistory = (view: KeyHistoryView): KeyHistoryView => ({
+  ...view,
+  changes: view.changes.map((change) => ({ ...change, atMs: AT_MS }))
 })
 
 /** Fixes the durations in the summaries and the start time of every predicate. */
