@@ -164,7 +164,7 @@ test('folders without a roster wait for their former neighbours, and then start 
   expect(await answers(ring, 'abc')).toEqual(['first'])
 })
 
-const copiesOn = (ring: FolderRing) => [
+const replicasOn = (ring: FolderRing) => [
   ...new Set([...ring.nodes.values()].flatMap((node) => node.views()!.map(({ members }) => members.length)))
 ]
 
@@ -176,7 +176,7 @@ test.each(['stop', 'kill'] as const)('after a %s, the number of copies comes fro
   ring.launch('a', { setsReplicas: end === 'stop' })
   ring.replicas = 3
   await ring.run('bcde')
-  expect(copiesOn(ring)).toEqual([2])
+  expect(replicasOn(ring)).toEqual([2])
 })
 
 test.each([true, false])(
@@ -190,7 +190,7 @@ test.each([true, false])(
     ring.replicas = 2
     await ring.run('bcde')
     await ring.clock.run(30_000)
-    expect(copiesOn(ring)).toEqual([2])
+    expect(replicasOn(ring)).toEqual([2])
   }
 )
 
@@ -203,7 +203,7 @@ test.each([...'abc'])(
     ring.replicas = 2
     await ring.run(name, { isFirst: true, setsReplicas: true })
     await ring.clock.run(30_000)
-    expect(copiesOn(ring)).toEqual([2])
+    expect(replicasOn(ring)).toEqual([2])
   }
 )
 

@@ -1,8 +1,9 @@
 /** Makes the working copy of a submission: copies or unpacks it, repairs its scripts, and finds its program. */
-import { existsSync, mkdirSync, renameSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
+import { renameOver } from '../../util/rename-over.mjs'
 import { Sources } from './candidates'
 import { type Entry, type FileEntry, isLitter, listZip, readEntry } from './entries'
 import { type Copy, copyFolder, ownFiles } from './folder-copy'
@@ -132,7 +133,7 @@ function composeAccents(root: string, files: readonly string[], programNames: re
   for (const file of misnamed) {
     const path = join(root, file.normalize())
     mkdirSync(dirname(path), { recursive: true })
-    renameSync(join(root, file), path)
+    renameOver(join(root, file), path)
   }
   return files.map((file) => (misnamed.has(file) ? file.normalize() : file))
 }
