@@ -105,7 +105,7 @@ async function runNode(flags: Flags): Promise<number> {
     {
       ...options,
       credentials,
-      replicas: options.replicas ?? replicas ?? DEFAULT_REPLICAS,
+      replicas: replicas ?? DEFAULT_REPLICAS,
       store,
       ring,
       rejoin,

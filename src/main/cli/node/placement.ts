@@ -29,7 +29,7 @@ export interface Placement {
   readonly ring: RingIdentity
   /** The nodes to join through. */
   readonly contacts: NodeRef[]
-  /** The replication factor of their ring, or else the one that the folder has saved, if any. */
+  /** The replication factor to start with; null if no option, contact or folder gives one. */
   readonly replicas: number | null
   /** Absent if the node has a parent. */
   readonly rejoin?: Rejoin
@@ -41,7 +41,11 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   const finding = findContacts(join, caller.self, caller.space, caller.credentials, options.torusToken)
   if (parent !== undefined) {
     const { refs, replicas, ringId } = await finding
-    return { ring: identityOf({ ...options, joined: parent.ringId ?? ringId }), contacts: refs, replicas }
+    return {
+      ring: identityOf({ ...options, joined: parent.ringId ?? ringId }),
+      contacts: refs,
+      replicas: options.replicas ?? replicas
+    }
   }
   const store = saved?.store
   if (saved?.isNew === true) saved.store.savePeers([])
@@ -81,8 +85,10 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
     messages,
     log
   })
-  const replicas = named?.replicas ?? (store && savedRoster(store.durableState, ring.id))?.replicas ?? null
-  return { ring, contacts, replicas, rejoin }
+  const savedReplicas = (store && savedRoster(store.durableState, ring.id))?.replicas
+  // A running ring ignores the option of a node that joins it, so a restart must not apply that option either.
+  const given = isFirst || savedReplicas === undefined ? options.replicas : undefined
+  return { ring, contacts, replicas: given ?? named?.replicas ?? savedReplicas ?? null, rejoin }
 }
 
 /** The peers that are on the ring with the identity `ringId`, or wait for it to start. */

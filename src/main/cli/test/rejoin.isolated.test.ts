@@ -28,16 +28,18 @@ async function assemble({
   through,
   at,
   path,
-  isFixed = path === undefined
-}: { through?: NodeRef; at?: NodeRef; path?: string; isFixed?: boolean } = {}) {
+  isFixed = path === undefined,
+  replicas
+}: { through?: NodeRef; at?: NodeRef; path?: string; isFixed?: boolean; replicas?: number } = {}) {
   const port = at === undefined || !isFixed ? 0 : Number(at.address.split(':')[1])
   const server = await RingServer.bind({ space: SPACE_160, port })
   const self = { id: at?.id ?? hashId(SPACE_160, server.address), address: server.address }
   const saved = path === undefined ? null : { ...(await openOrRecover(path, self.id, { onError: expect.fail })), path }
   const log: string[] = []
-  const { ring, contacts, rejoin } = await placeNode({
+  const placement = await placeNode({
     caller: { self, space: SPACE_160, credentials: undefined, network: GRPC_NETWORK },
     join: through === undefined ? [] : [through.address],
+    replicas,
     torusToken: undefined,
     saved,
     fixedAddress: isFixed ? self.address : undefined,
@@ -45,12 +47,14 @@ async function assemble({
     messages: new RestartMessages({}, {}),
     log: (message) => log.push(message)
   })
+  const { ring, contacts, rejoin } = placement
   const notices: NodeNotice[] = []
   const options = {
     space: SPACE_160,
     successors: 8,
     stabilizeMs: 100,
     rpcTimeoutMs: 3000,
+    replicas: placement.replicas ?? undefined,
     ring,
     rejoin
   }
@@ -60,6 +64,7 @@ async function assemble({
     ...self,
     ring,
     log,
+    replicas: placement.replicas,
     warning: () => rejoin?.warning,
     savedPeers: () => saved?.store.peers,
     hasJoined: () => notices.some((one) => one.event === 'running' && one.joined),
@@ -105,6 +110,19 @@ test('a node with a folder returns from a new port, and does not warn after it w
   await expect.poll(again.savedPeers).toEqual([])
   await again.stop()
   expect((await started({ path, at: first })).log).toEqual([])
+})
+
+test('only the option of the first node changes the number of copies that a folder has saved', async () => {
+  const paths = [newFolder(), newFolder()]
+  const first = await started({ path: paths[0], replicas: 3 })
+  const second = await started({ path: paths[1], through: first, replicas: 1 })
+  await first.stop()
+  await second.stop()
+
+  const again = await assemble({ path: paths[0], at: first, replicas: 2 })
+  again.launch()
+  const last = await assemble({ path: paths[1], at: second, through: again, replicas: 1 })
+  expect([again.replicas, last.replicas]).toEqual([2, 3])
 })
 
 test('a node does not join another ring at a former peer’s address, and waits for that peer', async () => {
