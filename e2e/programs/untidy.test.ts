@@ -65,6 +65,22 @@ const FOLDERS: Record<string, Untidy> = {
   'accent-from-macos': {
     files: { ...PLAIN, 'node.py': `${NODE}\n`.replace('import ', 'import caf\u00e9, '), 'cafe\u0301.py': '' }
   },
+  'accent-in-a-header': {
+    files: {
+      ...PLAIN,
+      ...runs('node.py', 'cat $(cut -d\\" -f2 node.c) || exit'),
+      'node.c': '#include "r\u00e9seau.h"\n',
+      're\u0301seau.h': '',
+      'README.md': 're\u0301seau.h'
+    }
+  },
+  'accent-in-a-folder': {
+    files: {
+      ...runs('r\u00e9seau/node.py', 'cat r\u00e9seau/node_modules/a.js || exit'),
+      're\u0301seau/node.py': NODE,
+      're\u0301seau/node_modules/a.js': ''
+    }
+  },
   'accent-that-no-code-names': {
     files: { ...PLAIN, ...runs('node.py', 'set -- *.c; [ $# = 1 ] || exit'), 're\u0301seau.c': '' }
   },
@@ -146,11 +162,14 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     const lazy = NODE.replace('node.store[body["key"]] = ', '__import__("util"); node.store[body["key"]] = ')
     const util = join(folderWith('shared', 'util.py', ''), 'util.py')
     create('../more/link', { files: { ...PLAIN, 'node.py': lazy }, links: { 'util.py': util } })
+    const lib = { 'node.py': lazy.replace('__import__("util")', 'from lib import util'), 'lib/__init__.py': '' }
+    create('../more/link-in-package', { files: { ...PLAIN, ...lib }, links: { 'lib/util.py': util } })
     const raising = NODE.replace('node.store[body["key"]] = ', '1 / 0; node.store[body["key"]] = ')
     create('../more/log', { files: { ...PLAIN, 'node.py': raising }, links: { 'node.log': util } })
     create('../more/script', { files: { 'run.sh': 'exec ./start\n', start: `exec ${PYTHON} a.py\n`, 'a.py': NODE } })
     expect(await rowsOf('more/* --no-isolate')).toMatchObject([
       { status: 'needs attention', remarks: expect.stringContaining('may need util.py') },
+      { status: 'needs attention', remarks: expect.stringContaining('may need lib/util.py') },
       { status: 'graded', score: '0' },
       { status: 'graded', score: '1' }
     ])

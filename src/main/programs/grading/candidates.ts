@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
 import { decodeLeniently } from '../../../shared/util/text'
 import { wordsOf } from '../launch'
-import { isArchive } from './entries'
+import { isArchive, isDocument } from './entries'
 import { isStarter, withoutComments } from './starters'
 import { pathBelow } from './unpack'
 
@@ -28,6 +28,10 @@ export const plainName = (file: string): string =>
     .replace(/(\.\w+)(\.txt|\1)$/, '$1')
     .replace(/( ?\(\d+\)|-\d+| \d+| copy)+(?=\.\w+$)/, '')
 
+/** The path with the accents of its last part composed. */
+export const withComposedName = (path: string): string =>
+  posix.join(posix.dirname(path), posix.basename(path).normalize())
+
 const typeOf = (file: string): string => posix.extname(plainName(file))
 const withoutType = (file: string): string => file.replace(/\.\w+$/, '')
 const depthOf = (file: string): number => file.split('/').length
@@ -37,6 +41,7 @@ export class Sources {
   readonly #root: string
   readonly #sources: readonly string[]
   readonly #otherFiles: readonly string[]
+  readonly #programFiles: readonly string[]
   readonly #texts = new Map<string, string>()
   readonly #imports = new Map<string, string[]>()
 
@@ -44,6 +49,7 @@ export class Sources {
   constructor(root: string, files: readonly string[], programFiles: readonly string[]) {
     const types = new Set([...INTERPRETED, '.go', '.sh', ...programFiles.map(typeOf).filter(Boolean)])
     this.#root = root
+    this.#programFiles = programFiles
     // An uncompressed archive holds the text of its files, which are listed themselves.
     const byDepth = files.filter((file) => !isArchive(file)).sort((a, b) => depthOf(a) - depthOf(b))
     this.#sources = byDepth.filter((file) => types.has(typeOf(file))).slice(0, MAX_SOURCES)
@@ -77,19 +83,20 @@ export class Sources {
   }
 
   /**
-   * The files that the code names only in another Unicode form. macOS may store an accent apart from its letter, and
-   * Linux then does not find the name that a program writes.
+   * The files and folders that the code or a command names only in another Unicode form, each before its parent. macOS
+   * may store an accent apart from its letter, and Linux then does not find the name that a program writes.
    */
   namedWithComposedAccents(files: readonly string[]): string[] {
-    const isIn = (among: readonly string[], name: string): boolean =>
-      among.some((file) => withoutComments(this.#textOf(file)).includes(name))
-    const isMisnamed = (name: string): boolean =>
-      name !== name.normalize() &&
-      isIn(this.#sources, name.normalize()) &&
-      !isIn([...this.#sources, ...this.#otherFiles], name)
-    return files.filter(
-      (file) => withoutType(file).split('/').some(isMisnamed) && !existsSync(pathBelow(this.#root, file.normalize()))
-    )
+    const code = [...this.#sources, ...this.#otherFiles].filter((file) => !isDocument(posix.basename(file)))
+    const isNamed = (name: string): boolean =>
+      this.#programFiles.some((file) => file.includes(name)) || code.some((file) => this.#textOf(file).includes(name))
+    const isMisnamed = (path: string): boolean => {
+      const name = withoutType(posix.basename(path))
+      if (name === name.normalize() || existsSync(pathBelow(this.#root, withComposedName(path)))) return false
+      return isNamed(name.normalize()) && !isNamed(name)
+    }
+    const paths = files.flatMap((file) => file.split('/').map((_, i, parts) => parts.slice(0, i + 1).join('/')))
+    return [...new Set(paths)].filter(isMisnamed).sort((a, b) => depthOf(b) - depthOf(a))
   }
 
   /** The student's nodes other than `used`, without the modules that one of them imports. */

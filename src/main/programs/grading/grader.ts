@@ -222,7 +222,9 @@ export class Grader {
     const texts = this.#results.flatMap(({ failure }) =>
       failure === null ? [] : [failure.text, failure.step?.stderr ?? '']
     )
-    const errors = texts.flatMap((text) => text.match(/(?<=No module named|Cannot find|No such file).*/gi) ?? [])
+    const errors = texts.flatMap(
+      (text) => text.match(/^.*(No module named|Cannot (find|import)|No such file).*/gim) ?? []
+    )
     return errors.some((error) => error.split(/[\s'"`/\\.:]/).includes(name))
   }
 

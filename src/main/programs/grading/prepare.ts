@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { dirname, join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
 import { renameOver } from '../../util/rename-over.mjs'
-import { Sources } from './candidates'
+import { Sources, withComposedName } from './candidates'
 import { type Entry, type FileEntry, isLitter, listZip, readEntry } from './entries'
 import { type Copy, copyFolder, ownFiles } from './folder-copy'
 import {
@@ -54,7 +54,7 @@ export async function prepare(
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
   const { files: copied, outsideLinks } = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
   const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
-  const own = folder === null ? [] : composeAccents(root, ownFiles(root), programNames)
+  const own = folder === null ? [] : composeAccents(root, recipes.flatMap(filesOf))
   // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
   const hasUploadedArchive = student !== null && own.some(isPacked)
   const inPlace = ready === null || hasUploadedArchive ? null : locateInPlace(root, own, ready)
@@ -127,15 +127,12 @@ export async function listArchive(entry: FileEntry, copy: string): Promise<Entry
   return listZip(copy)
 }
 
-/** Gives the files of a copy the names that its code uses, and returns the new list. */
-function composeAccents(root: string, files: readonly string[], programNames: readonly string[]): string[] {
-  const misnamed = new Set(new Sources(root, files, programNames).namedWithComposedAccents(files))
-  for (const file of misnamed) {
-    const path = join(root, file.normalize())
-    mkdirSync(dirname(path), { recursive: true })
-    renameOver(join(root, file), path)
-  }
-  return files.map((file) => (misnamed.has(file) ? file.normalize() : file))
+/** Gives the files and folders of a copy the names that its code uses, and lists its own files. */
+function composeAccents(root: string, programFiles: readonly string[]): string[] {
+  const files = ownFiles(root)
+  const misnamed = new Sources(root, files, programFiles).namedWithComposedAccents(files)
+  for (const path of misnamed) renameOver(join(root, path), join(root, withComposedName(path)))
+  return misnamed.length === 0 ? files : ownFiles(root)
 }
 
 /** Such an archive may be the student's final version. */
