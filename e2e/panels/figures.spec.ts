@@ -142,7 +142,7 @@ test('Traces lists a get as a get, and the filter finds it', async ({ win, lab }
   await lab.call('key.get', { key: KEY, from: NEXT })
   await win.page.getByRole('searchbox', { name: 'Filter by method' }).fill('get')
   await expect(win.page.getByRole('list', { name: 'Traces' }).getByRole('button').first()).toContainText(
-    `get ${NEXT.slice(0, 4)}`
+    `get ${KEY} from ${NEXT.slice(0, 4)}`
   )
 })
 
