@@ -87,8 +87,8 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   })
   const savedReplicas = (store && savedRoster(store.durableState, ring.id))?.replicas
   // A running ring ignores the option of a node that joins it, so a restart must not apply that option either.
-  const given = isFirst || savedReplicas === undefined ? options.replicas : undefined
-  return { ring, contacts, replicas: given ?? named?.replicas ?? savedReplicas ?? null, rejoin }
+  const given = isFirst || saved?.isNew !== false ? options.replicas : undefined
+  return { ring, contacts, replicas: given ?? named?.replicas ?? savedReplicas ?? options.replicas ?? null, rejoin }
 }
 
 /** The peers that are on the ring with the identity `ringId`, or wait for it to start. */

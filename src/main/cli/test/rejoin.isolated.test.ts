@@ -125,6 +125,18 @@ test('only the option of the first node changes the number of copies that a fold
   expect([again.replicas, last.replicas]).toEqual([2, 3])
 })
 
+test('the option of a joining node does not apply to a folder that has saved no number of copies', async () => {
+  const first = await started({ replicas: 3 })
+  const path = newFolder()
+  const id = hashId(SPACE_160, 'earlier')
+  const { store } = await openOrRecover(path, id, { onError: expect.fail })
+  store.savePeers([{ id: first.id, address: first.address }])
+  await store.end()
+
+  const second = await assemble({ path, at: { id, address: '' }, through: first, replicas: 1 })
+  expect(second.replicas).toBe(3)
+})
+
 test('a node does not join another ring at a former peer’s address, and waits for that peer', async () => {
   const path = newFolder()
   const first = await started({ path })
