@@ -21,6 +21,7 @@ const BUILD_LIMIT_MS = 600_000
 const OUTPUT_CHARS = 1500
 /** What `go build` prints before an error: its downloads and the package's name. The first line is shown as the reason. */
 const GO_PREAMBLE = /^(# \S+|go: downloading .*)\r?\n/gm
+const QUOTED_WORD = /(?<=['"`])[^\s'"`]+(?=['"`])/g
 const UNFINISHED = 'Not played, because grading was stopped before the end of this level.'
 
 export interface Plan {
@@ -218,14 +219,17 @@ export class Grader {
 
   /** Whether a failure says that the file or its module is missing. */
   #failsToFind(path: string): boolean {
-    const { name } = posix.parse(path)
+    const { base, name } = posix.parse(path)
     const texts = this.#results.flatMap(({ failure }) =>
       failure === null ? [] : [failure.text, failure.step?.stderr ?? '']
     )
     const errors = texts.flatMap(
       (text) => text.match(/^.*(No module named|Cannot (find|import)|No such file).*/gim) ?? []
     )
-    return errors.some((error) => error.split(/[\s'"`/\\.:]/).includes(name))
+    // A module is named without its type. Only quoted words count, because a line may start with the program's name.
+    const modulesIn = (error: string): string[] =>
+      (error.match(QUOTED_WORD) ?? []).flatMap((word) => word.split(/[/\\.]/))
+    return errors.some((error) => error.includes(base) || modulesIn(error).includes(name))
   }
 
   /** Another of the student's programs might have earned the points that this one lost. */
