@@ -84,6 +84,13 @@ const FOLDERS: Record<string, Untidy> = {
   'accent-that-no-code-names': {
     files: { ...PLAIN, ...runs('node.py', 'set -- *.c; [ $# = 1 ] || exit'), 're\u0301seau.c': '' }
   },
+  'accent-as-macos-stored-it': {
+    files: { ...PLAIN, ...runs('node.py', 'cat $(cat list.txt) || exit'), 'list.txt': 'cle\u0301', 'cle\u0301': '' }
+  },
+  'accent-behind-a-link': {
+    files: { ...runs('node.py'), 're\u0301seau.py': NODE },
+    links: { 'node.py': 're\u0301seau.py' }
+  },
   'unsupported-archive': { files: { ...PLAIN, 'logs.7z': '' } },
   backup: { files: { ...PLAIN, 'backup.zip': zip({ 'node.py': BROKEN }), 'cut.zip': 'PK' } },
   'unused-links': { files: PLAIN, links: { notes: scratch, gone: 'missing', loop: 'loop', self: '.', 'a/b/up': '..' } },
@@ -167,18 +174,33 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     const raising = NODE.replace('node.store[body["key"]] = ', '1 / 0; node.store[body["key"]] = ')
     create('../more/log', { files: { ...PLAIN, 'node.py': raising }, links: { 'node.log': util } })
     create('../more/script', { files: { 'run.sh': 'exec ./start\n', start: `exec ${PYTHON} a.py\n`, 'a.py': NODE } })
+    const opening = NODE.replace('node.store[body["key"]] = ', 'open("my.own config"); node.store[body["key"]] = ')
+    create('../more/link-with-dots', { files: { ...PLAIN, 'node.py': opening }, links: { 'my.own config': util } })
+    create('../more/log-beside-a-typo', { files: { ...PLAIN, 'node.py': lazy }, links: { 'node.log': util } })
     expect(await rowsOf('more/* --no-isolate')).toMatchObject([
       { status: 'needs attention', remarks: expect.stringContaining('may need util.py') },
       { status: 'needs attention', remarks: expect.stringContaining('may need lib/util.py') },
+      { status: 'needs attention', remarks: expect.stringContaining('may need my.own config') },
+      { status: 'graded', score: '0' },
       { status: 'graded', score: '0' },
       { status: 'graded', score: '1' }
     ])
   })
 
   test('run in place beside a file with an accent that no code names', async () => {
-    create('../near/ann', { files: { ...runs('../shared.py'), 're\u0301sume\u0301.pdf': '' } })
+    create('../near/ann', { files: { ...runs('../shared.py', '# Un r\u00e9sum\u00e9'), 're\u0301sume\u0301.pdf': '' } })
     writeFileSync(join(scratch, 'near/shared.py'), NODE)
     expect(await rowsOf('near/ann --program "sh run.sh"')).toMatchObject([{ score: '1' }])
+  })
+
+  test('have composed accents in a class, however the code arrives at a name', async () => {
+    const needs = (file: string, more: Files = {}): Untidy => ({
+      files: { ...PLAIN, ...runs('node.py', `cat ${file} || exit`), 'cle\u03011': '', ...more }
+    })
+    create('../accents/both-forms', needs('cl\u00e91', { 'nohup.out': 'cle\u03011' }))
+    create('../accents/computed', needs('cl\u00e9$((1))'))
+    create('../accents/listed', needs('$(cat list.txt)', { 'list.txt': 'cl\u00e91' }))
+    expect((await rowsOf('accents/* --no-isolate')).map((row) => row['score'])).toEqual(['1', '1', '1'])
   })
 
   test('from Moodle need attention if an uploaded archive has another program', async () => {

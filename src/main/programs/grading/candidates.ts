@@ -1,5 +1,5 @@
 /** Finds the files of a submission that could be its program, and tells them from modules, tests and tools. */
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
 import { decodeLeniently } from '../../../shared/util/text'
 import { wordsOf } from '../launch'
@@ -18,6 +18,8 @@ const NODE_MARKS = [/in_reply_to/, /state_ok/, /\btick\b/, /\b(def|function|func
 const TEST = /(^|\/)(tests?\/|test_[^/]*$)|[._](test|spec)\.\w+$/i
 const PYTHON_IMPORT = /^[ \t]*(?:from[ \t]+\S+[ \t]+)?import\b(?:[ \t]*\([^)]*\)|.*)/gm
 const PYTHON_LOADER = /(?:import_module|__import__|run_module)\(\s*["']([^"']+)|["']([^"'\s]+\.py)["']/g
+/** Starts a line that looks like a comment of other languages. */
+const C_INCLUDE = /#\s*include\b/g
 const RELATIVE_PATH = /["'`](\.{1,2}\/[^"'`\s]+)["'`]/g
 
 /** The name of a file without what downloads and editors add: `Node (1).py.txt` becomes `node.py`. */
@@ -27,10 +29,6 @@ export const plainName = (file: string): string =>
     .toLowerCase()
     .replace(/(\.\w+)(\.txt|\1)$/, '$1')
     .replace(/( ?\(\d+\)|-\d+| \d+| copy)+(?=\.\w+$)/, '')
-
-/** The path with the accents of its last part composed. */
-export const withComposedName = (path: string): string =>
-  posix.join(posix.dirname(path), posix.basename(path).normalize())
 
 const typeOf = (file: string): string => posix.extname(plainName(file))
 const withoutType = (file: string): string => file.replace(/\.\w+$/, '')
@@ -82,21 +80,18 @@ export class Sources {
     return [...this.usedBy([file])].some((one) => this.#textOf(one).includes(PROTOCOL_WORD))
   }
 
-  /**
-   * The files and folders that the code or a command names only in another Unicode form, each before its parent. macOS
-   * may store an accent apart from its letter, and Linux then does not find the name that a program writes.
-   */
-  namedWithComposedAccents(files: readonly string[]): string[] {
+  /** Whether any file has `name` in its text. */
+  mentions(name: string): boolean {
+    return [...this.#sources, ...this.#otherFiles].some((file) => this.#textOf(file).includes(name))
+  }
+
+  /** Whether a command or the code has `name` in it. Documents and comments do not count. */
+  codeMentions(name: string): boolean {
     const code = [...this.#sources, ...this.#otherFiles].filter((file) => !isDocument(posix.basename(file)))
-    const isNamed = (name: string): boolean =>
-      this.#programFiles.some((file) => file.includes(name)) || code.some((file) => this.#textOf(file).includes(name))
-    const isMisnamed = (path: string): boolean => {
-      const name = withoutType(posix.basename(path))
-      if (name === name.normalize() || existsSync(pathBelow(this.#root, withComposedName(path)))) return false
-      return isNamed(name.normalize()) && !isNamed(name)
-    }
-    const paths = files.flatMap((file) => file.split('/').map((_, i, parts) => parts.slice(0, i + 1).join('/')))
-    return [...new Set(paths)].filter(isMisnamed).sort((a, b) => depthOf(b) - depthOf(a))
+    return (
+      this.#programFiles.some((file) => file.includes(name)) ||
+      code.some((file) => withoutComments(this.#textOf(file).replaceAll(C_INCLUDE, '')).includes(name))
+    )
   }
 
   /** The student's nodes other than `used`, without the modules that one of them imports. */

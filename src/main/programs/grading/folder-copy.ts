@@ -14,6 +14,8 @@ export interface Copy {
   readonly files: readonly string[]
   /** The links that were left out, because they lead outside. */
   readonly outsideLinks: readonly string[]
+  /** What the other links point to. */
+  readonly linkTargets: readonly string[]
 }
 
 /**
@@ -25,6 +27,7 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   const copied = new Map<string, Stats>()
   const redirected = new Map<string, string>()
   const outsideLinks: string[] = []
+  const linkTargets: string[] = []
   const filter = (from: string): boolean => {
     const name = relative(top, from)
     if (name !== '' && !keepsLitter && isLitter(basename(from))) return false
@@ -33,6 +36,7 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
       if (isLink(from) && !isEnvironmentPart(top, from)) outsideLinks.push(name.replaceAll(sep, '/'))
       return false
     }
+    if (stats.isSymbolicLink()) linkTargets.push(relative(top, targetOf(from)))
     if (!stats.isSymbolicLink()) copied.set(name, stats)
     else if (!isDirect(top, from)) redirected.set(name, relative(dirname(from), targetOf(from)) || '.')
     return !redirected.has(name)
@@ -49,7 +53,7 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   // `cp` keeps only the times of files, and a folder can be a target of `make` too.
   for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
   const files = [...copied].flatMap(([name, stats]) => (stats.isFile() ? name.replaceAll(sep, '/') : []))
-  return { files, outsideLinks }
+  return { files, outsideLinks, linkTargets }
 }
 
 /** The files that may be a student's own, the nearest to the top first. A folder and its copy have the same list. */

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
-import { renameOver } from '../../util/rename-over.mjs'
-import { Sources, withComposedName } from './candidates'
+import { composeAccents, needsComposedAccents } from './accents'
+import { Sources } from './candidates'
 import { type Entry, type FileEntry, isLitter, listZip, readEntry } from './entries'
 import { type Copy, copyFolder, ownFiles } from './folder-copy'
 import {
@@ -25,7 +25,7 @@ import { isPacked, pathBelow, Unpacker } from './unpack'
 
 const MAX_INNER_DOWNLOAD_BYTES = 2 ** 31
 const SHOWN_REMARKS = 5
-const NO_COPY: Copy = { files: [], outsideLinks: [] }
+const NO_COPY: Copy = { files: [], outsideLinks: [], linkTargets: [] }
 
 export interface Prepared {
   /** The program, or why there is none to run. */
@@ -52,9 +52,10 @@ export async function prepare(
     files.filter((file) => repair(pathBelow(root, file), programNames.includes(posix.basename(file))))
   const commands = recipes.map(({ command, build = '' }) => `${build}\n${command}`)
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
-  const { files: copied, outsideLinks } = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
+  const copy = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
+  const { files: copied, outsideLinks, linkTargets } = copy
   const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
-  const own = folder === null ? [] : composeAccents(root, recipes.flatMap(filesOf))
+  const own = folder === null ? [] : composeAccents(root, commands, linkTargets)
   // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
   const hasUploadedArchive = student !== null && own.some(isPacked)
   const inPlace = ready === null || hasUploadedArchive ? null : locateInPlace(root, own, ready)
@@ -112,7 +113,7 @@ export async function inspect(folder: string, recipe: Recipe): Promise<Prepared 
   const files = ownFiles(folder)
   const program = locateInPlace(folder, files, recipe)
   const sources = new Sources(folder, files, filesOf(recipe))
-  if (program === null || sources.namedWithComposedAccents(files).length > 0) return null
+  if (program === null || needsComposedAccents(folder, files, sources)) return null
   const used = program.file === null ? [] : sources.usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
   const remarks = [...archiveRemarks(files), ...program.remarks]
@@ -125,14 +126,6 @@ export async function listArchive(entry: FileEntry, copy: string): Promise<Entry
   if (entry.bytes > MAX_INNER_DOWNLOAD_BYTES) throw new Error('it is too large')
   await writeFile(copy, readEntry(entry))
   return listZip(copy)
-}
-
-/** Gives the files and folders of a copy the names that its code uses, and lists its own files. */
-function composeAccents(root: string, programFiles: readonly string[]): string[] {
-  const files = ownFiles(root)
-  const misnamed = new Sources(root, files, programFiles).namedWithComposedAccents(files)
-  for (const path of misnamed) renameOver(join(root, path), join(root, withComposedName(path)))
-  return misnamed.length === 0 ? files : ownFiles(root)
 }
 
 /** Such an archive may be the student's final version. */
