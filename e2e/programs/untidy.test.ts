@@ -177,18 +177,26 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     const opening = NODE.replace('node.store[body["key"]] = ', 'open("my.own config"); node.store[body["key"]] = ')
     create('../more/link-with-dots', { files: { ...PLAIN, 'node.py': opening }, links: { 'my.own config': util } })
     create('../more/log-beside-a-typo', { files: { ...PLAIN, 'node.py': lazy }, links: { 'node.log': util } })
+    const checking = NODE.replace(
+      'node.store[body["key"]] = ',
+      'assert __import__("os").path.exists("node.ini"); node.store[body["key"]] = '
+    )
+    create('../more/settings', { files: { ...PLAIN, 'node.py': checking }, links: { 'node.ini': util } })
+    create('../more/start', { files: runs('node.py'), links: { 'node.py': util } })
     expect(await rowsOf('more/* --no-isolate')).toMatchObject([
       { status: 'needs attention', remarks: expect.stringContaining('may need util.py') },
       { status: 'needs attention', remarks: expect.stringContaining('may need lib/util.py') },
       { status: 'needs attention', remarks: expect.stringContaining('may need my.own config') },
       { status: 'graded', score: '0' },
       { status: 'graded', score: '0' },
-      { status: 'graded', score: '1' }
+      { status: 'graded', score: '1' },
+      { status: 'needs attention', remarks: expect.stringContaining('may need node.ini') },
+      { status: 'needs attention', remarks: expect.stringContaining('were not copied: node.py') }
     ])
   })
 
   test('run in place beside a file with an accent that no code names', async () => {
-    create('../near/ann', { files: { ...runs('../shared.py', '# Un r\u00e9sum\u00e9'), 're\u0301sume\u0301.pdf': '' } })
+    create('../near/ann', { files: { ...runs('../shared.py', ': un r\u00e9sum\u00e9'), 're\u0301sume\u0301.pdf': '' } })
     writeFileSync(join(scratch, 'near/shared.py'), NODE)
     expect(await rowsOf('near/ann --program "sh run.sh"')).toMatchObject([{ score: '1' }])
   })
@@ -200,7 +208,9 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     create('../accents/both-forms', needs('cl\u00e91', { 'nohup.out': 'cle\u03011' }))
     create('../accents/computed', needs('cl\u00e9$((1))'))
     create('../accents/listed', needs('$(cat list.txt)', { 'list.txt': 'cl\u00e91' }))
-    expect((await rowsOf('accents/* --no-isolate')).map((row) => row['score'])).toEqual(['1', '1', '1'])
+    create('../accents/link', { ...needs('key', { 'README.md': 'cl\u00e91' }), links: { key: 'cle\u03011' } })
+    create('../accents/empty-folder', needs('cl\u00e91 >ann\u00e9e/log', { 'anne\u0301e/.DS_Store': '' }))
+    expect((await rowsOf('accents/* --no-isolate')).map((row) => row['score'])).toEqual(Array(5).fill('1'))
   })
 
   test('from Moodle need attention if an uploaded archive has another program', async () => {

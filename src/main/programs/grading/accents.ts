@@ -1,21 +1,25 @@
 /** macOS may store an accent apart from its letter. Linux then does not find the file by the name that a program writes. */
-import { existsSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { existsSync, rmSync, symlinkSync } from 'node:fs'
+import { dirname, join, posix, relative } from 'node:path'
 import { renameOver } from '../../util/rename-over.mjs'
 import { Sources } from './candidates'
-import { ownFiles } from './folder-copy'
+import { isDocument } from './entries'
+import { type Copy, linkTypeFor, ownFiles } from './folder-copy'
 
 const composed = (path: string): string => posix.join(posix.dirname(path), posix.basename(path).normalize())
-/** Without its type, as an import writes it. */
-const nameOf = (path: string): string => posix.parse(path).name
+const withParents = (path: string): string[] => path.split('/').map((_, i, parts) => parts.slice(0, i + 1).join('/'))
 
-/** The files and folders that cannot be opened by their composed names, each before its parent. */
-function decomposedAmong(root: string, files: readonly string[]): string[] {
-  const paths = files.flatMap((file) => file.split('/').map((_, i, parts) => parts.slice(0, i + 1).join('/')))
-  return [...new Set(paths)]
+/** An import leaves out the type of a file. A document is not imported, and its name is often an ordinary word. */
+function nameOf(path: string): string {
+  const { base, name } = posix.parse(path)
+  return isDocument(base) ? base : name
+}
+
+/** The paths and their parents that cannot be opened by their composed names, each before its parent. */
+const decomposedAmong = (root: string, paths: readonly string[]): string[] =>
+  [...new Set(paths.flatMap(withParents))]
     .filter((path) => composed(path) !== path && !existsSync(join(root, composed(path))))
     .sort((a, b) => b.length - a.length)
-}
 
 /** Whether the code in `folder` writes a name only with composed accents, and so cannot run in place. */
 export function needsComposedAccents(folder: string, files: readonly string[], sources: Sources): boolean {
@@ -25,17 +29,26 @@ export function needsComposedAccents(folder: string, files: readonly string[], s
 }
 
 /**
- * Composes the names in the copy `root`, as unpacking does, and lists its own files. A name stays if a file, a command
- * or one of `linkTargets` uses it as it is, and nothing uses the composed one.
+ * Composes the names in the copy at `root`, as unpacking does, and lists its own files. A name stays if a file or a
+ * command uses it as it is, and nothing uses the composed one.
  */
-export function composeAccents(root: string, commands: readonly string[], linkTargets: readonly string[]): string[] {
-  const files = ownFiles(root)
-  const sources = new Sources(root, files, [])
-  const isUsed = (name: string): boolean =>
-    [...commands, ...linkTargets].some((text) => text.includes(name)) || sources.mentions(name)
-  const renamed = decomposedAmong(root, files).filter(
-    (path) => isUsed(nameOf(path).normalize()) || !isUsed(nameOf(path))
+export function composeAccents(root: string, { files, folders, links }: Copy, commands: readonly string[]): string[] {
+  const own = ownFiles(root)
+  const sources = new Sources(root, own, [])
+  const isUsed = (name: string): boolean => commands.some((text) => text.includes(name)) || sources.mentions(name)
+  const renamed = new Set(
+    decomposedAmong(root, [...files, ...folders, ...links.keys()]).filter(
+      (path) => isUsed(nameOf(path).normalize()) || !isUsed(nameOf(path))
+    )
   )
+  const afterRenaming = (path: string): string =>
+    join(root, ...withParents(path).map((part) => posix.basename(renamed.has(part) ? composed(part) : part)))
   for (const path of renamed) renameOver(join(root, path), join(root, composed(path)))
-  return renamed.length === 0 ? files : ownFiles(root)
+  for (const [link, target] of links) {
+    if (!withParents(target).some((part) => renamed.has(part))) continue
+    const [from, to] = [afterRenaming(link), afterRenaming(target)]
+    rmSync(from)
+    symlinkSync(relative(dirname(from), to) || '.', from, linkTypeFor(to))
+  }
+  return renamed.size === 0 ? own : ownFiles(root)
 }

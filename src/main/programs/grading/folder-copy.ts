@@ -12,10 +12,11 @@ const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\
 export interface Copy {
   /** The regular files of the copy. */
   readonly files: readonly string[]
+  readonly folders: readonly string[]
+  /** The links of the copy, each with the path that it leads to. */
+  readonly links: ReadonlyMap<string, string>
   /** The links that were left out, because they lead outside. */
   readonly outsideLinks: readonly string[]
-  /** What the other links point to. */
-  readonly linkTargets: readonly string[]
 }
 
 /**
@@ -27,16 +28,16 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   const copied = new Map<string, Stats>()
   const redirected = new Map<string, string>()
   const outsideLinks: string[] = []
-  const linkTargets: string[] = []
+  const links = new Map<string, string>()
   const filter = (from: string): boolean => {
     const name = relative(top, from)
     if (name !== '' && !keepsLitter && isLitter(basename(from))) return false
     const stats = name === '' ? statSync(top) : statsToCopy(top, from)
     if (stats === null) {
-      if (isLink(from) && !isEnvironmentPart(top, from)) outsideLinks.push(name.replaceAll(sep, '/'))
+      if (isLink(from) && !isEnvironmentPart(top, from)) outsideLinks.push(withSlashes(name))
       return false
     }
-    if (stats.isSymbolicLink()) linkTargets.push(relative(top, targetOf(from)))
+    if (stats.isSymbolicLink()) links.set(withSlashes(name), withSlashes(relative(top, targetOf(from))))
     if (!stats.isSymbolicLink()) copied.set(name, stats)
     else if (!isDirect(top, from)) redirected.set(name, relative(dirname(from), targetOf(from)) || '.')
     return !redirected.has(name)
@@ -45,16 +46,19 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   // The copy must be repaired, built and removed, even if the original is read-only.
   for (const [name, stats] of copied)
     chmodSync(join(root, name), (stats.mode & 0o777) | (stats.isFile() ? 0o600 : 0o700))
-  for (const [name, target] of redirected) {
-    // On Windows, only a junction needs no privilege.
-    const isFolder = existsSync(join(top, name)) && statSync(join(top, name)).isDirectory()
-    symlinkSync(target, join(root, name), isFolder ? 'junction' : 'file')
-  }
+  for (const [name, target] of redirected) symlinkSync(target, join(root, name), linkTypeFor(join(top, name)))
   // `cp` keeps only the times of files, and a folder can be a target of `make` too.
   for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
-  const files = [...copied].flatMap(([name, stats]) => (stats.isFile() ? name.replaceAll(sep, '/') : []))
-  return { files, outsideLinks, linkTargets }
+  const files = [...copied].flatMap(([name, stats]) => (stats.isFile() ? withSlashes(name) : []))
+  const folders = [...copied].flatMap(([name, stats]) => (stats.isDirectory() && name !== '' ? withSlashes(name) : []))
+  return { files, folders, links, outsideLinks }
 }
+
+/** On Windows, only a junction needs no privilege. */
+export const linkTypeFor = (target: string): 'junction' | 'file' =>
+  existsSync(target) && statSync(target).isDirectory() ? 'junction' : 'file'
+
+const withSlashes = (path: string): string => path.replaceAll(sep, '/')
 
 /** The files that may be a student's own, the nearest to the top first. A folder and its copy have the same list. */
 export function ownFiles(folder: string): string[] {

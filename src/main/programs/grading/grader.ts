@@ -192,6 +192,10 @@ export class Grader {
 
   #finish(error: string | null): Graded {
     const [next, ...later] = this.#plan.unplayed.slice(this.#results.length)
+    const links = this.#prepared?.outsideLinks ?? []
+    // Otherwise, it would seem that the student never submitted these files.
+    if (links.length > 0 && (error !== null || this.#startFailure() !== undefined))
+      this.#remarks.push(`Links that lead outside the folder were not copied: ${fileList(links)}.`)
     if (error !== null && next !== undefined) {
       const hint = 'Check the files, and grade the submission again.'
       const failure: LevelFailure = { rule: 'no-result', text: error, hint, step: null, earlier: [], nodes: [] }
@@ -210,7 +214,10 @@ export class Grader {
     if (start?.rule === 'missing') return this.#whyMissing(`The program did not start. ${start.text}`)
     if (start !== undefined) return `The program did not start.${note} ${start.text}`
     if (compile !== undefined && note !== '') return `A file of the program did not compile.${note} ${compile.text}`
-    const link = this.#prepared?.outsideLinks.find((path) => this.#failsToFind(path))
+    const { outsideLinks = [], namedLinks = [] } = this.#prepared ?? {}
+    const link = passesAll(this.#results)
+      ? undefined
+      : (outsideLinks.find((path) => this.#failsToFind(path)) ?? namedLinks[0])
     if (link !== undefined)
       return `The program may need ${link}, which was not copied: the link leads outside its folder.`
     const mayLackFile = this.#prepared?.mayLackCode === true && !passesAll(this.#results)

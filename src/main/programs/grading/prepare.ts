@@ -25,7 +25,7 @@ import { isPacked, pathBelow, Unpacker } from './unpack'
 
 const MAX_INNER_DOWNLOAD_BYTES = 2 ** 31
 const SHOWN_REMARKS = 5
-const NO_COPY: Copy = { files: [], outsideLinks: [], linkTargets: [] }
+const NO_COPY: Copy = { files: [], folders: [], links: new Map(), outsideLinks: [] }
 
 export interface Prepared {
   /** The program, or why there is none to run. */
@@ -38,6 +38,8 @@ export interface Prepared {
   readonly mayLackCode: boolean
   /** The links that the copy lacks, because they lead outside the submission. */
   readonly outsideLinks: readonly string[]
+  /** Those of them whose names are in the code. */
+  readonly namedLinks: readonly string[]
 }
 
 /** Fills the new folder `root`. `ready` is the recipe that the submission's folder can run as it is, and so the copy too. */
@@ -53,9 +55,9 @@ export async function prepare(
   const commands = recipes.map(({ command, build = '' }) => `${build}\n${command}`)
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
   const copy = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
-  const { files: copied, outsideLinks, linkTargets } = copy
+  const { files: copied, outsideLinks } = copy
   const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
-  const own = folder === null ? [] : composeAccents(root, commands, linkTargets)
+  const own = folder === null ? [] : composeAccents(root, copy, commands)
   // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
   const hasUploadedArchive = student !== null && own.some(isPacked)
   const inPlace = ready === null || hasUploadedArchive ? null : locateInPlace(root, own, ready)
@@ -98,13 +100,15 @@ export async function prepare(
     const twin = file !== null && repeated.has(file) ? ['another file of the same name'] : []
     return { ...located, file: file && shown(file), unused: [...unused.map(shown), ...uploads, ...twin] }
   }
+  const sources = new Sources(root, own, [])
   return {
     program: typeof program === 'string' ? shown(program) : withEarlierVersions(program),
     files: [...found].map(shown),
     remarks: all.map(shown),
     firstError: errors.map(shown)[0],
     mayLackCode,
-    outsideLinks
+    outsideLinks,
+    namedLinks: outsideLinks.filter((link) => sources.codeMentions(posix.basename(link)))
   }
 }
 
@@ -117,7 +121,7 @@ export async function inspect(folder: string, recipe: Recipe): Promise<Prepared 
   const used = program.file === null ? [] : sources.usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
   const remarks = [...archiveRemarks(files), ...program.remarks]
-  return { program, files, remarks, firstError: undefined, mayLackCode: false, outsideLinks: [] }
+  return { program, files, remarks, firstError: undefined, mayLackCode: false, outsideLinks: [], namedLinks: [] }
 }
 
 /** Lists a zip archive that may hold a class. One inside another archive is first copied to `copy`. */
