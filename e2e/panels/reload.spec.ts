@@ -120,6 +120,8 @@ for (const [activity, { start, control, panel }] of Object.entries(ACTIVITIES))
     win.page.on('dialog', (dialog) => void dialog.accept())
     await put(lab)
     await start(win, lab)
+    // A guide replaces the list of experiments, through which the drawer is opened.
+    if (panel === undefined) await expect(control(win)).toBeAttached()
     for (const name of PANELS)
       await expectSameAfterReload(win, name, async () => {
         if ((panel ?? name) === name) await expect(control(win)).toBeAttached()
