@@ -23,11 +23,11 @@ const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
 const RUNS = Number(process.env['TORUS_LAB_USERS'] ?? 36)
 /** Each of these has an overlap that the default seeds lack. */
 const RARE_SEEDS = [
-  500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378, 530_393, 530_525, 531_340, 531_643,
-  540_913, 541_147, 540_540, 540_585, 551_009, 551_534, 551_792, 560_389, 560_464, 560_502, 601_103, 610_154, 611_159,
-  612_130, 615_772, 616_027, 619_436, 619_483, 620_169, 623_564, 624_757, 625_993, 631_403, 4_000_166, 5_000_273,
-  4_001_976, 6_000_313, 643_205, 645_235, 648_071, 651_066, 653_069, 655_210, 657_085, 1_251_112, 8_219_137, 3_587_441,
-  3_587_455, 7_314_375
+  43, 330, 500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378, 530_393, 530_525, 531_340,
+  531_643, 540_913, 541_147, 540_540, 540_585, 551_009, 551_534, 551_792, 560_389, 560_464, 560_502, 601_103, 610_154,
+  611_159, 612_130, 615_772, 616_027, 619_436, 619_483, 620_169, 623_564, 624_757, 625_993, 631_403, 4_000_166,
+  5_000_273, 4_001_976, 6_000_313, 643_205, 645_235, 648_071, 651_066, 653_069, 655_210, 657_085, 1_251_112, 8_219_137,
+  3_587_441, 3_587_455, 7_314_375
 ]
 const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FIRST_SEED === 1 ? RARE_SEEDS : [])]
 
@@ -54,8 +54,9 @@ async function expectTrue(run: Run): Promise<void> {
 
 test.each(SEEDS)('the window stays true, seed %i', (seed) => expectTrue(generateRun(seed)))
 
-// In the last two, a range with lost keys is split, and a node crashes just after it has gained ranges.
-test.each([...SEEDS.slice(0, Math.ceil(RUNS / 2)), 3_587_030, 3_587_069])(
+// In the last three, a hung node crashes, a range with lost keys is split, and a node crashes just after it has gained
+// ranges.
+test.each([...SEEDS.slice(0, Math.ceil(RUNS / 2)), 93, 3_587_030, 3_587_069])(
   'the window stays true after earlier crashes, seed %i',
   (seed) => expectTrue(generateRunAfterCrashes(seed))
 )

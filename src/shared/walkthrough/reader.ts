@@ -3,9 +3,9 @@ import type { CommandName, Request, Responses } from '../api/contract'
 import type { Batch } from '../model/schemas/stream'
 import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
-import { type FollowedKey, type LabState, LIVE_STATES } from '../model/types'
+import { type FollowedKey, type LabState, type NodeState, LIVE_STATES } from '../model/types'
 import { type KeyListing, type ListedKey, MAX_LISTED_KEYS } from '../narration/placement'
-import { isAtRest } from '../narration/ring-state'
+import { isAtRest, ringStateOf, viewAt } from '../narration/ring-state'
 import { type Arc, cutTopic, nodeTopic, rangeOf } from '../narration/topic'
 import { firstWorld } from './narrated'
 import { type Excerpt, type Span, spanOf } from './span'
@@ -21,10 +21,11 @@ type Samples = Required<Pick<Excerpt, 'keys' | 'replicated'>>
 const NO_SAMPLES: Samples = { keys: null, replicated: null }
 /** The excerpt begins this long before its subject, because a batch can be stamped a little before its events. */
 const LEAD_MS = 250
-/** A series of crashes is read from its first one, if that is among so many. */
-const MAX_EARLIER_CRASHES = 4
+/** A series of actions is read from its first one, if that is among so many. */
+const MAX_EARLIER_ACTIONS = 4
 /** Batches to read at a time: about two busy seconds. */
 const PAGE = 60
+const DEPARTING: readonly NodeState[] = ['crashed', 'hung', 'leaving']
 
 export class WalkthroughReader {
   readonly #call: CallLab
@@ -63,19 +64,30 @@ export class WalkthroughReader {
     return walkthroughOf(subject, { state, batches, ...samples, isFinal: this.#source.of !== undefined })
   }
 
-  /** The state before the subject. If the ring was still repairing earlier crashes, the state before those. */
+  /**
+   * The state before the subject. If the ring was still busy with nodes that crashed, hang or leave, the state before
+   * those, because no node may report their views by now.
+   */
   async #firstState(): Promise<LabState> {
     const { fromMs } = await this.#call('record.info', this.#source)
     const before = async (ms: number): Promise<LabState> => {
       const atMs = Math.max(ms - LEAD_MS, Math.min(fromMs, ms))
       return (await this.#call('record.moment', { atMs, events: 0, ...this.#source })).state
     }
-    const { kind, atMs } = this.#subject
+    const subject = this.#subject
+    const { kind, atMs } = subject
+    // A ring that waits for a hung node is at rest, but only that node reports the view that it waits for.
+    const lacksView = (state: LabState): boolean =>
+      isNodeSubject(subject) &&
+      state.nodes.some((node) => node.state === 'hung' && node.views !== undefined) &&
+      viewAt(subject.node, ringStateOf(state)) === undefined
     let state = await before(atMs)
-    for (let i = 0; kind !== 'request' && i < MAX_EARLIER_CRASHES && !isAtRest(state); i++) {
-      const crashMs = Math.max(...state.nodes.flatMap((node) => (node.state === 'crashed' ? [node.sinceMs] : [])))
-      if (crashMs < Math.max(fromMs, state.atMs - MAX_SPAN_MS)) break
-      state = await before(crashMs)
+    for (let i = 0; kind !== 'request' && i < MAX_EARLIER_ACTIONS && (!isAtRest(state) || lacksView(state)); i++) {
+      const actionMs = Math.max(
+        ...state.nodes.flatMap((node) => (DEPARTING.includes(node.state) ? [node.sinceMs] : []))
+      )
+      if (actionMs < Math.max(fromMs, state.atMs - MAX_SPAN_MS)) break
+      state = await before(actionMs)
     }
     return state
   }

@@ -111,8 +111,8 @@ export function afterBatch(before: Narrator, batch: Batch, facts: Facts): Narrat
   const wasAtRest = isAtRest(facts)
   const isPast = (wasAtRest || (folded.history?.events.length ?? 0) > MAX_HISTORY) && !isUnderway(folded)
   const { views, hasGaps = false, placement } = folded.world
-  // In a partition, a node that is cut off may report a view that a crashed node had replaced.
-  const keepsViews = !isPast || facts.health.sides !== undefined
+  // A node that is cut off or hangs may report a view that has been replaced, so only the events tell.
+  const keepsViews = !isPast || facts.health.sides !== undefined || facts.nodes.some(({ state }) => state === 'hung')
   const world = { ...worldOf(facts), atMs, placement, ...(keepsViews && { views, hasGaps }) }
   const narrator = showingLoss({ ...folded, world, lastBatchAtMs: atMs, wasAtRest, ...(isPast && { history: null }) })
   if (narrator.narration === null) return narrator

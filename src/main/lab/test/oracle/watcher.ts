@@ -159,6 +159,8 @@ export class Watcher {
     for (const event of events) this.present.apply(event)
     this.present.atMs = atMs
     this.#summaries = this.#summaries.map((one) => summariesAfter(one, events))
+    // After Esc, the next action begins slow motion again, on a ring that is not at rest.
+    if (clock !== undefined && clock.slow === undefined && this.#slow !== undefined) this.#actionsAtRest = undefined
     if (clock !== undefined) this.#slow = clock.slow
     // After a false frame, the oracle no longer knows which moment the window shows.
     if (this.errors.size > 0) return
