@@ -12,11 +12,11 @@ import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 const ROOT = resolve(import.meta.dirname, '../..')
 const SOURCES = join(import.meta.dirname, 'torus-clients')
 const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/torus-clients')
-const PYTHON_PACKAGES = ['grpcio==1.76.0', 'grpcio-tools==1.76.0']
-const GRPC_GO = 'v1.77.0'
+const PYTHON_PACKAGES = ['grpcio==1.86.1', 'grpcio-tools==1.86.1']
+const GRPC_GO = 'v1.86.0'
 const GO_TOOLS = [
-  'google.golang.org/protobuf/cmd/protoc-gen-go@v1.36.10',
-  'google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.5.1'
+  'google.golang.org/protobuf/cmd/protoc-gen-go@v1.36.12',
+  'google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2'
 ]
 const SET_UP_MS = 600_000
 const exec = promisify(execFile)
@@ -66,7 +66,7 @@ async function setUpGo(): Promise<string> {
   cpSync(join(SOURCES, 'main.go'), join(folder, 'main.go'))
   writeFileSync(
     join(folder, 'go.mod'),
-    `module toruslab.test/client\n\ngo 1.24\n\nrequire google.golang.org/grpc ${GRPC_GO}\n`
+    `module toruslab.test/client\n\ngo 1.27\n\nrequire google.golang.org/grpc ${GRPC_GO}\n`
   )
   await run('go', ['mod', 'tidy'], { cwd: folder })
   await run('go', ['build', '-o', join(bin, 'torus-client'), '.'], { cwd: folder })
