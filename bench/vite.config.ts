@@ -5,7 +5,7 @@ export default defineConfig({
   publicDir: false,
   build: {
     ssr: true,
-    target: 'node20.19',
+    target: 'node26',
     outDir: 'out/bench',
     sourcemap: true,
     rollupOptions: {

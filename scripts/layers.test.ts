@@ -101,7 +101,6 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/main/scenario/x.ts', "import '../verify/simulation/world'", 'imports point down only'],
   ['src/main/programs/judge/x.ts', "import '../explain/keys'", 'a verdict does not depend on its wording'],
   ['src/main/misc/x.ts', "import '../lab/lab'", 'unknown module: misc'],
-  ['src/main/host/x.ts', "import 'node:sqlite'", 'Node 20.19'],
   ['src/shared/x.ts', "import '../main/chord/steps'", 'shared may import nothing else of ours'],
   ['src/shared/x.ts', "import 'node:fs'", 'runs anywhere'],
   ['src/preload/x.ts', "import '../main/desktop/ipc'", 'preload may import shared'],

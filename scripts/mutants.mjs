@@ -8,7 +8,7 @@ import { MUTANTS } from './mutants/table.mjs'
 /** The table names tests from `src/main/chord`; some lie beside it. */
 const pathOf = (test) => posix.join('src/main/chord', test)
 
-requireNode(20, 19)
+requireNode()
 const wanted = process.argv.slice(2)
 const mutants = MUTANTS.filter(({ file, fault }) => wanted.every((text) => `${file} ${fault}`.includes(text)))
 if (mutants.length === 0) {

@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, wri
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 
 const ROOT = resolve(import.meta.dirname, '..')
@@ -16,7 +17,7 @@ const platform = process.env.TORUS_LAB_TEST_PLATFORM
 Object.defineProperty(process, 'platform', { value: platform })
 const { spawn } = childProcess
 childProcess.spawn = (command, args, options) => {
-  // Since Node 20.12, a cmd.exe script such as npm needs a shell, and a bare name matches only an executable.
+  // A cmd.exe script such as npm needs a shell, and a bare name matches only an executable.
   if (platform === 'win32' && /\\.(cmd|bat)$/i.test(command) && !options.shell)
     throw Object.assign(new Error('spawn EINVAL'), { code: 'EINVAL' })
   if (platform === 'win32' && command === 'npm') command = 'no-such-program'
@@ -46,14 +47,18 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 /** Runs a module's source in a temporary project, as if on `platform`, and returns its output. */
 function on(platform: string, text: string, more: Record<string, string> = {}): string {
   const npm = realpathSync(execFileSync('which', ['npm'], { encoding: 'utf8' }).trim())
-  return execFileSync(process.execPath, ['--import', './elsewhere.mjs', '--input-type=module', '--eval', text], {
-    cwd: folder,
-    env: { ...process.env, TORUS_LAB_TEST_PLATFORM: platform, npm_execpath: npm, ...more },
-    encoding: 'utf8',
-    // A hang would block the whole run.
-    timeout: 60_000,
-    killSignal: 'SIGKILL'
-  })
+  return execFileSync(
+    process.execPath,
+    ['--import', pathToFileURL(join(folder, 'elsewhere.mjs')).href, '--input-type=module', '--eval', text],
+    {
+      cwd: folder,
+      env: { ...process.env, TORUS_LAB_TEST_PLATFORM: platform, npm_execpath: npm, ...more },
+      encoding: 'utf8',
+      // A hang would block the whole run.
+      timeout: 60_000,
+      killSignal: 'SIGKILL'
+    }
+  )
 }
 
 describe.each(['linux', 'darwin', 'win32'])('on %s', (platform) => {

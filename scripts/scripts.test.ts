@@ -170,7 +170,7 @@ describe('test results', () => {
   })
 })
 
-it('repeats an installation from which npm left out the binary of the bundler, as it does on Node 22.11', () => {
+it('repeats an installation from which npm left out the binary of the bundler', () => {
   const installed = { 'node_modules/rolldown': { version: '1.0.0' } }
   const lock = { ...installed, 'node_modules/@rolldown/binding-darwin-arm64': { version: '1.0.0', optional: true } }
   expect(installedDiffers(lock, installed)).toBe("the bundler's binary is missing")

@@ -1,7 +1,6 @@
 // npm test: the quick tier, with the pure unit tests, one real ring and the desktop app's main workflow.
 // `--ci` runs nearly all unit tests and a journey through each feature, as `.ci/run` does.
 // `--all` runs the full tier.
-// `--ci` and `--all` run the unit tests on the Node that ships, and the end-to-end tests on the oldest supported one.
 // `--only NAME` runs one whole suite, or a group of them: see GROUPS.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
@@ -25,17 +24,15 @@ import {
 } from './lib/results.mjs'
 import {
   DIALOG_TOOLS,
-  NODES,
   UNIT_TEST_TOOLS,
   setUpChromium,
   setUpDisplay,
   setUpElectron,
   setUpFirefox,
-  setUpNode,
   setUpTools
 } from './lib/setup.mjs'
 
-requireNode(20, 19)
+requireNode()
 
 const REPORTS = inRoot('test-results')
 const INSTALLED_ELECTRON = inRoot('node_modules/electron/dist')
@@ -52,8 +49,7 @@ const PARTS = {
   first: {
     suites: ['unit', 'electron', 'browser'],
     projects: ['pure', 'ring'],
-    tag: ['--grep=@first'],
-    onCurrentNode: true
+    tag: ['--grep=@first']
   },
   ci: {
     suites: ALL.filter((suite) => suite !== 'firefox'),
@@ -82,10 +78,10 @@ async function vitest(suite, node, more, env = process.env) {
   return settled(addResults(vitestResults(report), unhandledResults(unhandled)), code)
 }
 
-async function unitSuite({ projects, node }, more) {
+async function unitSuite({ projects }, more) {
   // An empty list means all projects.
   if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpTools(UNIT_TEST_TOOLS)
-  return vitest('unit', node, [...projects.map((name) => `--project=${name}`), ...more])
+  return vitest('unit', process.execPath, [...projects.map((name) => `--project=${name}`), ...more])
 }
 
 /** Runs unit tests with Electron as their Node. Files among the arguments replace the selection. */
@@ -102,7 +98,7 @@ async function electronNodeSuite({ onElectronNode = systemTests() }, more) {
  * Each simulator search, with one replica or several, counts as one test; `npm run nightly` runs more seeds. A search
  * uses one CPU, so they run in parallel.
  */
-async function simulatorSuite({ node, seeds = 100 }, more) {
+async function simulatorSuite({ seeds = 100 }, more) {
   // CI must run every seed, however slow its machine is. Elsewhere the time limit keeps the suite short.
   const limits = isCi ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
   const searches = [
@@ -115,7 +111,7 @@ async function simulatorSuite({ node, seeds = 100 }, more) {
   const results = await Promise.all(
     searches.map(async (search) => {
       const args = [inRoot('out/main/cli.cjs'), 'sim', ...search, '--seeds', `${seeds}`, ...limits, ...more]
-      const { code, output } = await run(node, args, { quiet: true })
+      const { code, output } = await run(process.execPath, args, { quiet: true })
       print(output)
       return code === 0 ? { ...noResults(), passed: 1 } : { ...noResults(), failed: [searchFailure(output)] }
     })
@@ -123,10 +119,10 @@ async function simulatorSuite({ node, seeds = 100 }, more) {
   return results.reduce(addResults)
 }
 
-async function playwright(projects, { wrap = [], env = {} }, { node, tag }, more) {
+async function playwright(projects, { wrap = [], env = {} }, { tag }, more) {
   const [suite] = projects
   const report = inRoot(`test-results/${suite}.json`)
-  const command = [...wrap, node, inRoot('node_modules/@playwright/test/cli.js'), 'test']
+  const command = [...wrap, process.execPath, inRoot('node_modules/@playwright/test/cli.js'), 'test']
   const args = [
     ...command,
     ...projects.map((name) => `--project=${name}`),
@@ -226,22 +222,6 @@ const SUITES = {
   }
 }
 
-/** Finds or installs the Nodes that a part's suites run on, by version. */
-async function nodesFor({ onCurrentNode }) {
-  const nodes = {}
-  if (!onCurrentNode) for (const version of Object.values(NODES)) nodes[version] = await setUpNode(version)
-  return nodes
-}
-
-/** Runs a suite on the Node that fits it. Outside CI, this process's Node stands in for one that cannot be installed. */
-async function runSuite(name, part, nodes, more) {
-  const version = ['unit', 'simulator'].includes(name) ? NODES.shipped : NODES.oldest
-  const { path: node = process.execPath, missing } = nodes[version] ?? {}
-  if (missing !== undefined && isCi) return withoutTools(name, missing)
-  if (name !== 'electron-node') print(missing ?? `Node ${part.onCurrentNode ? process.versions.node : version}`)
-  return SUITES[name]({ ...part, node }, more)
-}
-
 function readArgs() {
   const options = {
     only: { type: 'string' },
@@ -254,21 +234,21 @@ function readArgs() {
   if (values.only === undefined) return { part: PARTS[given[0] ?? 'first'], more: positionals }
   const suites = GROUPS[values.only]
   if (suites === undefined) throw new Error(`unknown suite: ${values.only} (one of ${Object.keys(GROUPS).join(', ')})`)
-  return { part: { ...PARTS.all, suites, onCurrentNode: true }, more: positionals }
+  return { part: { ...PARTS.all, suites }, more: positionals }
 }
 
 async function main() {
   const { part, more } = readArgs()
   requireUsablePath()
   await ensureInstalled()
-  const [nodes] = await Promise.all([nodesFor(part), ensureBuilt()])
+  await ensureBuilt()
   rmSync(REPORTS, { recursive: true, force: true })
   mkdirSync(REPORTS, { recursive: true })
   let sum = noResults()
   for (const name of part.suites) {
     print(`\n== ${name} ==`)
     const startedMs = performance.now()
-    const results = await runSuite(name, part, nodes, more)
+    const results = await SUITES[name](part, more)
     const took = ((performance.now() - startedMs) / 1000).toFixed(0)
     print(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
     sum = addResults(sum, results)

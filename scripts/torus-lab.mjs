@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { ROOT, complain, inRoot, requireNode } from './lib/project.mjs'
 
-requireNode(20, 19)
+requireNode()
 
 /** Installs and builds in a work tree. A package is already built. */
 async function makeReady() {

@@ -1,7 +1,7 @@
 /** Fuzzes the REST API: every request gets a valid status and a well-formed body, and invalid ones change nothing. */
 import { Agent, request } from 'node:http'
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { COMMANDS, parseRequest } from '../../src/shared/api/contract'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
@@ -98,7 +98,7 @@ function send(how: string, where: string, more: Record<string, string>, what: st
 
 it('a random request gets a known status, and a well-formed error body if it fails', async () => {
   await fc.assert(
-    fc.asyncProperty(method, path, query, mostlyAllowed, body, async (how, where, search, more, what) => {
+    fc.property(method, path, query, mostlyAllowed, body, async (how, where, search, more, what) => {
       lab.requests.length = 0
       const { status, text } = await send(how, where + search, more as Record<string, string>, what)
       expect(STATUSES).toContain(status)
@@ -116,7 +116,7 @@ it('a random request gets a known status, and a well-formed error body if it fai
 
 it('survives bytes that are not HTTP, and truncated requests', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.oneof(
         fc.uint8Array({ minLength: 1, maxLength: 200 }).map((bytes) => Buffer.from(bytes)),
         fc.constantFrom(

@@ -1,7 +1,7 @@
 /** Sends seeded hostile input to node ports and to the browser gateway. */
 import { connect } from 'node:net'
 import { Client, credentials } from '@grpc/grpc-js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Id, SPACE_160 } from '../../src/shared/ring/ids'
 import type { NodeRef } from '../../src/shared/model/types'
 import { mulberry32 } from '../../src/shared/util/random'
@@ -41,7 +41,7 @@ const LINK_SHARE = 8
 /** Makes `messages` attempts; resolves with how many each method got. */
 export async function attack(target: Target, seed: number, messages: number): Promise<Map<string, number>> {
   const chance = mulberry32(seed)
-  const samples = samplesOf(seed)
+  const samples = await samplesOf(seed)
   const clients = target.nodes.map(({ address }) => new Client(address, credentials.createInsecure()))
   const counts = new Map<string, number>()
   const count = (what: string): void => void counts.set(what, (counts.get(what) ?? 0) + 1)
@@ -83,13 +83,14 @@ export async function attack(target: Target, seed: number, messages: number): Pr
 
 const portOf = ({ address }: NodeRef): number => Number(address.split(':')[1])
 
-function samplesOf(seed: number): Map<Method, unknown[]> {
-  return new Map(
-    NAMES.map((name) => [
+async function samplesOf(seed: number): Promise<Map<Method, unknown[]>> {
+  const samples = new Map<Method, unknown[]>()
+  for (const name of NAMES)
+    samples.set(
       name,
-      fc.sample(arbitraryMessages[name].request as fc.Arbitrary<unknown>, { seed, numRuns: SAMPLES })
-    ])
-  )
+      await fc.sample(arbitraryMessages[name].request as fc.Arbitrary<unknown>, { seed, numRuns: SAMPLES })
+    )
+  return samples
 }
 
 /** Replaces some generated values with live nodes and the ids of stored keys. */

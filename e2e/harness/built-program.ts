@@ -9,7 +9,7 @@ export const CLI = join(ROOT, 'out/main/cli.cjs')
 
 /** Runs a command to its end, and returns its output. Rejects if it fails. */
 export async function runCli(args: string[], cwd?: string): Promise<string> {
-  // `grade` starts many Node processes, and Node 20 takes four times as long to start if it must read certificates.
+  // `grade` starts many Node processes, and each starts more slowly if it must read certificates.
   const env = { NODE_EXTRA_CA_CERTS: undefined }
   const { ended, output } = startProgram(process.execPath, [CLI, ...args], env, cwd)
   if ((await ended) !== 0) throw new Error(`torus-lab ${args.join(' ')} failed:\n${output()}`)

@@ -5,7 +5,7 @@ export default defineConfig({
   publicDir: false,
   build: {
     ssr: true,
-    target: 'node20.19',
+    target: 'node26',
     outDir: 'out/e2e',
     rollupOptions: {
       input: { 'virtual-lab': 'e2e/harness/virtual-lab.ts' },

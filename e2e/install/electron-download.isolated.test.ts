@@ -134,15 +134,6 @@ test('without a network, the launcher gives up without waiting', async () => {
   })
 })
 
-test('on a Node that cannot require an ES module, the advice names the versions that can', async () => {
-  vi.stubEnv('NODE_OPTIONS', '--no-experimental-require-module')
-  serveArchive()
-  expect(await findElectron(project)).toEqual({
-    missing: expect.stringContaining(`its installer does not run on Node ${process.versions.node}`),
-    advice: expect.stringMatching(/22\.12.*20\.19/)
-  })
-})
-
 /** Starts a proxy that leads only to the mirror. Returns the addresses that it is asked for. */
 async function proxyIn(variable: string): Promise<string[]> {
   const targets: string[] = []

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { zipSync } from 'fflate'
-import { type Headers, pack } from 'tar-stream'
+import { type Header, pack } from 'tar-stream'
 import { afterAll } from 'vitest'
 import { ClassReader } from '../../src/main/programs/grading/class-reader'
 import { diskEntry } from '../../src/main/programs/grading/entries'
@@ -24,7 +24,7 @@ export const zip = (files: Files, level: 0 | 6 = 6): Buffer =>
     zipSync(Object.fromEntries(Object.entries(files).map(([name, is]) => [name, Buffer.from(is)])), { level })
   )
 
-export async function tgz(...entries: [Headers, string][]): Promise<Buffer> {
+export async function tgz(...entries: [Partial<Header> & { name: string }, string][]): Promise<Buffer> {
   const tar = pack()
   for (const [header, text] of entries) tar.entry(header, text)
   tar.finalize()

@@ -1,7 +1,7 @@
 /** The format of a class and its rows, from names alone, and from generated names and archives. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Entry } from '../../src/main/programs/grading/entries'
 import { type Format, layoutOf } from '../../src/main/programs/grading/layout'
@@ -88,7 +88,7 @@ describe('for generated classes', () => {
   const word = fc.constantFrom('ada', 'li', 'müller', '王芳', 'de_la_cruz', 'red', 'cs101', 'x9')
   const number = fc.oneof(fc.integer({ min: 1, max: 200 }), fc.constantFrom(425, 2026, 10_001, 20_260_115))
 
-  test('a download of Canvas gives each user exactly their files', () => {
+  test('a download of Canvas gives each user exactly their files', async () => {
     const name = fc.oneof(
       word,
       fc.tuple(word, number).map((parts) => parts.join('_'))
@@ -107,7 +107,7 @@ describe('for generated classes', () => {
       id: fc.integer({ min: 11_000, max: 90_000 })
     })
     const students = fc.uniqueArray(student, { minLength: 1, maxLength: 12, selector: ({ id }) => id })
-    fc.assert(
+    await fc.assert(
       fc.property(students, fc.integer({ min: 200_000, max: 5_000_000 }), (others, firstUpload) => {
         const all = [{ name: 'bob', prefix: '', files: ['node.py'], late: '', id: 10_999 }, ...others]
         let upload = firstUpload
@@ -123,12 +123,12 @@ describe('for generated classes', () => {
     )
   })
 
-  test('names that a teacher made from one pattern get a row each, and no id', () => {
+  test('names that a teacher made from one pattern get a row each, and no id', async () => {
     const parts = fc.array(fc.oneof(word, number), { minLength: 1, maxLength: 4 })
     const ending = fc.constantFrom('_node.py', '.py', '.zip', '_code.zip', '/')
     const numbers = fc.uniqueArray(fc.integer({ min: 10_000, max: 99_999 }), { minLength: 3, maxLength: 8 })
     const own = fc.oneof(numbers, fc.subarray(['ada', 'bob', 'cy', 'dee'], { minLength: 3 }))
-    fc.assert(
+    await fc.assert(
       fc.property(parts, fc.nat(4), own, ending, (pattern, at, students, end) => {
         const names = students.map((one) => [...pattern.slice(0, at), one, ...pattern.slice(at)].join('_') + end)
         const rows = submissionsOf(layoutOf(names.map(entryOf), PROGRAM_FILES))
@@ -158,7 +158,7 @@ describe('for generated classes', () => {
     const archive = fc.record({ paths: fc.uniqueArray(path, { maxLength: 4 }), isTar: fc.boolean(), damage })
     const filler = Array.from({ length: 20_000 }, (_, i) => (i * 7919) % 10_007).join()
     await fc.assert(
-      fc.asyncProperty(fc.array(archive, { minLength: 2, maxLength: 3 }), async (archives) => {
+      fc.property(fc.array(archive, { minLength: 2, maxLength: 3 }), async (archives) => {
         const download: Record<string, Buffer> = {}
         for (const [i, { paths, isTar, damage: fault }] of archives.entries()) {
           const files: [string, string][] = [

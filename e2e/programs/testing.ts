@@ -34,7 +34,7 @@ export const reference = (file: string): string => readFileSync(join(ROOT, 'e2e/
 const bin = folderWith('bin', 'torus-lab', `#!/bin/sh\nexec "${process.execPath}" "${ROOT}/out/main/cli.cjs" "$@"\n`)
 process.env['PATH'] = `${bin}${delimiter}${process.env['PATH']}`
 // A level starts up to 16 processes. A version manager's shim, Python's site packages and the certificates that
-// Node 20 reads at every start would take most of its time.
+// Node reads at every start would take most of its time.
 delete process.env['NODE_EXTRA_CA_CERTS']
 if (!lacks('python3')) {
   const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim()

@@ -7,7 +7,7 @@ x-lab: &lab
     context: ../..
     dockerfile: resources/kubernetes/Dockerfile
     args:
-      NODE_IMAGE: docker.io/library/node:22.20.0-bookworm-slim
+      NODE_IMAGE: docker.io/library/node:26.15.1-bookworm-slim
   entrypoint: [sh, -ec]
   init: true
   read_only: true

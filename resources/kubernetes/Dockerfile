@@ -3,7 +3,7 @@
 # It runs as non-root and writes only to the folders that it is given:
 #   docker run --read-only --hostname node-1 torus-lab node --listen node-1:8440 --allow-anyone
 # That node serves anyone who reaches the container. To protect its keys, mount a secret and pass --ring-secret instead.
-ARG NODE_IMAGE=docker.io/library/node:22-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /src

@@ -11,7 +11,7 @@ function packagesOf(path) {
 }
 
 /**
- * The binary is an optional package, which npm silently leaves out on a Node that it does not support.
+ * The binary is an optional package, which npm silently leaves out on a Node or a system that it does not support.
  *
  * @param {Record<string, unknown>} installed
  * @returns {boolean}
@@ -49,6 +49,6 @@ export async function ensureInstalled() {
   if (code !== 0) throw new Error(`npm ci failed with exit code ${code}:\n${output}`)
   if (lacksBundler(packagesOf(inRoot('node_modules/.package-lock.json'))))
     throw new Error(
-      `Torus Lab cannot be built, because npm installed no bundler for Node ${process.versions.node} on this system. It needs Node 22.12 or newer, or Node 20 from 20.19.`
+      `Torus Lab cannot be built, because npm installed no bundler for Node ${process.versions.node} on this system.`
     )
 }

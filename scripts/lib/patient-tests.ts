@@ -1,5 +1,5 @@
 /** Setup for all unit tests, so that they are repeatable and pass on a busy computer. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { vi } from 'vitest'
 import { TEST_DEADLINE_MS } from '../../src/main/util/test/deadline'
 

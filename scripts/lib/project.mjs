@@ -29,11 +29,12 @@ export function complain(message) {
   process.stderr.write(`${message}\n`)
 }
 
+const OLDEST_NODE = 26
+
 /** Exits with a message if Node is too old. */
-export function requireNode(major, minor) {
-  const [haveMajor = 0, haveMinor = 0] = process.versions.node.split('.').map(Number)
-  if (haveMajor > major || (haveMajor === major && haveMinor >= minor)) return
-  complain(`Torus Lab needs Node ${major}.${minor} or newer: this is ${process.versions.node}`)
+export function requireNode() {
+  if (Number.parseInt(process.versions.node) >= OLDEST_NODE) return
+  complain(`Torus Lab needs Node ${OLDEST_NODE} or newer: this is ${process.versions.node}`)
   process.exit(1)
 }
 
@@ -52,7 +53,7 @@ export function requireUsablePath() {
  * @param {() => Promise<number | void> | number | void} work
  */
 export async function runScript(work) {
-  requireNode(20, 19)
+  requireNode()
   try {
     process.exitCode = (await work()) ?? 0
   } catch (error) {

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { findElectron } from '../../src/main/cli/launch/electron.mjs'
-import { ROOT, inRoot, run, runNpm, print } from './project.mjs'
+import { ROOT, inRoot, run, print } from './project.mjs'
 
 const isDebianRoot = () => process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/apt-get')
 
@@ -20,23 +20,6 @@ async function aptInstall(packages) {
   const update = await run('apt-get', ['update', '-qq'], options)
   const install = await run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', ...packages], options)
   return install.code === 0 ? null : `${update.output}${install.output}`.trim().split('\n').at(-1)
-}
-
-/** The major version of Node that Electron embeds, and the oldest that package.json allows. */
-export const NODES = { shipped: '24.24.0', oldest: '20.19.0' }
-
-/** That version of Node from npm as `{ path }`, or `{ missing }` with the reason. */
-export async function setUpNode(version) {
-  if (process.versions.node === version) return { path: process.execPath }
-  // The package `node` fetches one of these in an install script, which npm 12 blocks.
-  const system = `${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`
-  const name = system === 'darwin-arm64' ? `node-bin-${system}` : `node-${system}`
-  const flags = ['--yes', '--prefer-offline', '--no-audit', '--ignore-scripts', `--package=${name}@${version}`]
-  const script = 'console.log(`${process.versions.node}=${process.execPath}`)'
-  const { output } = await runNpm(['exec', ...flags, '--', 'node', '-e', script], { quiet: true })
-  const line = output.split(/\r?\n/).find((one) => one.startsWith(`${version}=`))
-  if (line !== undefined) return { path: line.slice(version.length + 1) }
-  return { missing: `Node ${version} cannot be installed: ${output.trim().split('\n').at(-1)}` }
 }
 
 /** System Chromiums, best first. The headless shell renders the same pictures in half the CPU time. */

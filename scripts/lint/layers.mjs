@@ -3,7 +3,6 @@ import { dirname, relative, resolve, sep } from 'node:path'
 
 /** Packages that a module may not import, and what to do instead. */
 const ELECTRON = [/^electron(\/|$)/, 'Electron belongs to src/main/desktop and the preload: pass in what is needed.']
-const NEW_NODE = [/^node:(sqlite|sea|test)/, 'main and host run on Node 20.19 too: use a library from package.json.']
 const ALL = [/./, 'the protocol core takes a Transport, Clock, Random or Store (chord/ports.ts) and no package.']
 const SYSTEM = [/^(node:|electron|@grpc|ws$)/, 'take a Transport, Clock, Random or Handler (chord/ports.ts).']
 const NOT_ANYWHERE = [/^(node:|electron|@grpc|ws$|react)/, 'src/shared runs anywhere: plain data and zod only.']
@@ -38,7 +37,7 @@ export const MODULES = {
   startup: inMain('util'),
   api: inMain('startup'),
   gateway: inMain('util recorder startup api'),
-  desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
+  desktop: { ...inMain('util startup api'), bans: [] },
   web: { ...inMain('util host lab programs api'), bans: [NOT_IN_BROWSER] },
   cli: inMain(
     'util chord store rpc sim invariants model-check interop scenario host cluster lab verify programs startup api gateway'
@@ -46,7 +45,7 @@ export const MODULES = {
 }
 
 function inMain(imports) {
-  return { imports: `shared ${imports}`.trim().split(' '), bans: [ELECTRON, NEW_NODE] }
+  return { imports: `shared ${imports}`.trim().split(' '), bans: [ELECTRON] }
 }
 
 /** The layers of src/renderer, lowest first. A layer may import only those before it. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { inArc } from '../../shared/ring/ids'
 import { covered, coveredFrom, overlaps, without } from './arcs'
@@ -7,8 +7,8 @@ const IDS = '0123456789abcdef'.split('')
 const arc = fc.record({ start: fc.constantFrom(...IDS), end: fc.constantFrom(...IDS) })
 
 describe('arcs', () => {
-  test('the difference holds the ids that are in the arc and not in the hole', () => {
-    fc.assert(
+  test('the difference holds the ids that are in the arc and not in the hole', async () => {
+    await fc.assert(
       fc.property(arc, arc, (whole, hole) => {
         const left = without(whole, hole)
         for (const id of IDS) {
@@ -20,8 +20,8 @@ describe('arcs', () => {
     )
   })
 
-  test('overlap when some id lies in both', () => {
-    fc.assert(
+  test('overlap when some id lies in both', async () => {
+    await fc.assert(
       fc.property(arc, arc, (a, b) => {
         expect(overlaps(a, b)).toBe(IDS.some((id) => inArc(a.start, id, a.end) && inArc(b.start, id, b.end)))
       }),
@@ -29,8 +29,8 @@ describe('arcs', () => {
     )
   })
 
-  test('are covered by parts that hold all their ids', () => {
-    fc.assert(
+  test('are covered by parts that hold all their ids', async () => {
+    await fc.assert(
       fc.property(arc, fc.array(arc, { maxLength: 3 }), (whole, parts) => {
         const inside = IDS.filter((id) => inArc(whole.start, id, whole.end))
         const all = inside.every((id) => parts.some((one) => inArc(one.start, id, one.end)))

@@ -1,5 +1,5 @@
 import { deserialize, serialize } from 'node:v8'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { packed, unpacked } from './second-instance'
 
@@ -16,9 +16,9 @@ test('a path with a space and a letter beyond Latin-1 reaches the first instance
   expect(unpacked(sent(packed(message)))).toEqual(message)
 })
 
-test('any path and link reach the first instance unchanged', () => {
+test('any path and link reach the first instance unchanged', async () => {
   const text = fc.option(fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.constant('\ud800 1\0')))
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (file, link) => {
       expect(unpacked(sent(packed({ file, link })))).toEqual({ file, link })
     })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Id, idSpace, inArc, SPACE_160, toId } from '../../shared/ring/ids'
 import type { FingerSpan, NodeView } from '../../shared/model/types'
@@ -40,8 +40,8 @@ const ids = fc.uniqueArray(
   { minLength: 1, maxLength: 40 }
 )
 
-test('the ideal ring agrees with the definition of ownership, and with foldFingers', () => {
-  fc.assert(
+test('the ideal ring agrees with the definition of ownership, and with foldFingers', async () => {
+  await fc.assert(
     fc.property(ids, fc.nat(), (live, pick) => {
       const truth = new IdealRing(SPACE_160, 8, live)
       const id = live[pick % live.length]!

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isLinearizable, judge, type Operation, type Value } from './linearizability'
 import { explain } from './linearizability-explain'
@@ -232,8 +232,8 @@ const someHistory = fc
     })
   )
 
-test('agrees with trying every order', () => {
-  fc.assert(
+test('agrees with trying every order', async () => {
+  await fc.assert(
     fc.property(someHistory, (history) => {
       expect([isLinearizable(history), searchAccepts(history)]).toEqual([hasOrder(history), hasOrder(history)])
       const withoutDeletes = history.filter(({ kind, value }) => kind === 'read' || value !== null)
@@ -262,8 +262,8 @@ const honest = fc
       })
   })
 
-test('finds nothing wrong with a correct register', () => {
-  fc.assert(
+test('finds nothing wrong with a correct register', async () => {
+  await fc.assert(
     fc.property(honest, (history) => {
       expect(judge(history)).toEqual({ violations: [], undecided: false })
     }),

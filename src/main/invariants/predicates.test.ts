@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { between } from '../../shared/ring/ids'
 import {
@@ -69,7 +69,7 @@ test('a node that a live successor list skips is not a principal, and the ring i
   expect(broken(view)).toEqual([])
 })
 
-test('in a large ring the skipped nodes match a pairwise comparison', () => {
+test('in a large ring the skipped nodes match a pairwise comparison', async () => {
   const id = fc.nat(0xffff).map((value) => value.toString(16).padStart(4, '0'))
   const belief = fc.tuple(id, fc.array(id, { maxLength: 4 }))
   const isSame = fc.property(
@@ -90,5 +90,5 @@ test('in a large ring the skipped nodes match a pairwise comparison', () => {
       expect(skippingMembers(view, members)).toEqual([...members].filter(passes))
     }
   )
-  fc.assert(isSame)
+  await fc.assert(isSame)
 })

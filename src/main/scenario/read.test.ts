@@ -37,7 +37,7 @@ describe('a scenario that cannot be played', () => {
     ],
     [scenario({ nodes: ['1', '1'] }), [/nodes.1: duplicate id: 1/]],
     [scenario({ nodes: 'x' }), [/nodes: number or array expected: "x"/]],
-    [scenario({ nodes: 3.5 }), [/nodes: whole number or array expected: 3.5/]],
+    [scenario({ nodes: 3.5 }), [/nodes: whole number expected: 3.5/]],
     [scenario({ nodes: ['01', '1'] }), [/nodes.1: duplicate id: 1/]],
     [
       scenario({ nodes: ['01', '2'], steps: [{ add: ['3'] }, { crash: 'a0' }, { add: ['1', '4', '03'] }] }),

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import * as node from './bytes'
 import * as web from './bytes.web'
@@ -12,9 +12,9 @@ test('both modules export the same names', () => {
   expect(Object.keys(web).sort()).toEqual(Object.keys(node).sort())
 })
 
-test('both give the same hashes, also of lone surrogates, and agree on what is UTF-8', () => {
+test('both give the same hashes, also of lone surrogates, and agree on what is UTF-8', async () => {
   const data = fc.oneof(fc.string({ unit: 'binary' }), fc.constant('a\ud800'), fc.uint8Array())
-  fc.assert(
+  await fc.assert(
     fc.property(data, data, fc.uint8Array({ maxLength: 4 }), (a, b, bytes) => {
       expect(web.sha256(a)).toBe(node.sha256(a))
       expect(web.createSha256().update(a).update(b).digest('hex')).toBe(

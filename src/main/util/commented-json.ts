@@ -108,7 +108,8 @@ function issuesOf(issue: z.core.$ZodIssue, value: unknown): PathIssue[] {
   const found = valueAt(value, issue.path)
   if (found === undefined && issue.code === 'invalid_type')
     return [{ path: [...issue.path], message: `missing: ${issue.expected} expected` }]
-  const what = issue.code === 'invalid_union' ? expectedBy(issue) : issue.message
+  const isFraction = issue.code === 'invalid_type' && issue.expected === 'int'
+  const what = issue.code === 'invalid_union' ? expectedBy(issue) : isFraction ? 'whole number expected' : issue.message
   const message = found === undefined ? what : `${what}: ${quoted(found)}`
   return [{ path: [...issue.path], message }]
 }
@@ -117,7 +118,7 @@ function issuesOf(issue: z.core.$ZodIssue, value: unknown): PathIssue[] {
 function expectedBy({ errors, message }: z.core.$ZodIssueInvalidUnion): string {
   const kinds = errors.map(([first]) => {
     if (first?.code !== 'invalid_type' || first.path.length > 0) return null
-    return first.expected === 'int' ? 'whole number' : first.expected
+    return first.expected
   })
   return kinds.length === 0 || kinds.includes(null) ? message : `${[...new Set(kinds)].join(' or ')} expected`
 }

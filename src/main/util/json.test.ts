@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { TextError } from '../../shared/util/text'
 import { readJson } from './json'
 
-test('reads what JSON.parse reads, with its entries in order', () => {
-  fc.assert(
+test('reads what JSON.parse reads, with its entries in order', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue({ depthSize: 'medium' }), fc.constantFrom(undefined, 1, '\t'), (value, indent) => {
       const text = JSON.stringify(value, null, indent)
       const read = readJson(text)
@@ -16,9 +16,9 @@ test('reads what JSON.parse reads, with its entries in order', () => {
   )
 })
 
-test('refuses with a line whatever JSON.parse refuses, and throws nothing else', () => {
+test('refuses with a line whatever JSON.parse refuses, and throws nothing else', async () => {
   const pieces = fc.constantFrom('[', ']', '{', '}', ',', ':', '"a"', '"', '\\', '1', ' ', '\n', 'null', '//', '/*')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { maxLength: 300 }), (parts) => {
       const text = parts.join('')
       let ours: unknown = null

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { inParallel, spread } from './parallel'
 
@@ -27,7 +27,9 @@ test('no item is started after a failure', async () => {
   expect(begun.length).toBeLessThan(10)
 })
 
-test('spreading keeps every item, the middle first', () => {
+test('spreading keeps every item, the middle first', async () => {
   expect(spread([1, 2, 3, 4, 5, 6, 7])).toEqual([4, 2, 6, 1, 3, 5, 7])
-  fc.assert(fc.property(fc.array(fc.nat()), (items) => void expect(spread(items).sort()).toEqual([...items].sort())))
+  await fc.assert(
+    fc.property(fc.array(fc.nat()), (items) => void expect(spread(items).sort()).toEqual([...items].sort()))
+  )
 })

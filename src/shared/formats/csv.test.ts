@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { csvLine, fromCell } from './csv'
 
@@ -46,9 +46,9 @@ test.each(['marcus', 'novak', 'janedoe', 'May', 'marmot42', 'Decentralized 2', '
   }
 )
 
-test('every text is read back as it was written', () => {
+test('every text is read back as it was written', async () => {
   const part = fc.constantFrom("'", 'mar', 'cus', '1', '0', '-', ' ', '=', 'true')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: part, maxLength: 4 }), (text) => fromCell(csvLine([text]).slice(0, -2)) === text),
     { numRuns: 2000, examples: [["'marcus"], ["''may"]] }
   )

@@ -1,17 +1,17 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { indentChars, jsonParts, LongText, WrittenJson } from './json-parts'
 
 const textOf = (value: unknown): string => [...jsonParts(value)].join('')
 
-test('indentChars is what indentation adds', () => {
+test('indentChars is what indentation adds', async () => {
   const added = (value: unknown): number => JSON.stringify(value, null, 2).length - JSON.stringify(value).length
-  fc.assert(fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => indentChars(value) === added(value)))
+  await fc.assert(fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => indentChars(value) === added(value)))
   expect(indentChars({ a: undefined, b: [undefined] })).toBe(added({ a: undefined, b: [undefined] }))
 })
 
-test('the parts are the text of JSON.stringify', () => {
-  fc.assert(fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => textOf(value) === JSON.stringify(value)))
+test('the parts are the text of JSON.stringify', async () => {
+  await fc.assert(fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => textOf(value) === JSON.stringify(value)))
   const odd = { a: undefined, b: [undefined, Number.NaN], c: {}, d: [], e: new Date(0) }
   expect(textOf(odd)).toBe(JSON.stringify(odd))
 })

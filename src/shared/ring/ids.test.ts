@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   addToId,
@@ -61,8 +61,8 @@ describe('between and inArc (docs/internals/protocol.md §1)', () => {
     expect(wrong).toEqual([])
   })
 
-  test('agree with counting on 160 bits', () => {
-    fc.assert(
+  test('agree with counting on 160 bits', async () => {
+    await fc.assert(
       fc.property(three, ([a, x, b]) => {
         const [idA, idX, idB] = [toId(SPACE_160, a), toId(SPACE_160, x), toId(SPACE_160, b)] as const
         expect(between(idA, idX, idB)).toBe(betweenByCounting(SIZE, a, x, b))
@@ -72,8 +72,8 @@ describe('between and inArc (docs/internals/protocol.md §1)', () => {
     )
   })
 
-  test('between(a, x, a) holds for every x other than a, and (a, a] is the whole circle', () => {
-    fc.assert(
+  test('between(a, x, a) holds for every x other than a, and (a, a] is the whole circle', async () => {
+    await fc.assert(
       fc.property(id160, id160, (a, x) => {
         expect(between(a, x, a)).toBe(x !== a)
         expect(inArc(a, x, a)).toBe(true)
@@ -81,9 +81,9 @@ describe('between and inArc (docs/internals/protocol.md §1)', () => {
     )
   })
 
-  test('of the arcs between neighbours each id lies in exactly one', () => {
+  test('of the arcs between neighbours each id lies in exactly one', async () => {
     const positions = fc.uniqueArray(id160, { minLength: 1, maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(positions, id160, (nodes, x) => {
         const sorted = [...nodes].sort()
         const owners = sorted.filter((node, i) => inArc(sorted.at(i - 1) as Id, x, node))
@@ -94,20 +94,20 @@ describe('between and inArc (docs/internals/protocol.md §1)', () => {
 })
 
 describe('arithmetic of the circle', () => {
-  test('toId and toNumber undo each other, and wrap below zero and above the size', () => {
-    fc.assert(
+  test('toId and toNumber undo each other, and wrap below zero and above the size', async () => {
+    await fc.assert(
       fc.property(number160, fc.bigInt({ min: -3n, max: 3n }), (value, turns) => {
         expect(toNumber(toId(SPACE_160, value + turns * SIZE))).toBe(value)
       })
     )
   })
 
-  test('addToId is addition modulo the size, on any number of bits', () => {
+  test('addToId is addition modulo the size, on any number of bits', async () => {
     const sums = fc.integer({ min: 1, max: 160 }).chain((bits) => {
       const max = (1n << BigInt(bits)) - 1n
       return fc.tuple(fc.constant(bits), fc.bigInt({ min: 0n, max }), fc.bigInt({ min: -2n * max, max: 2n * max }))
     })
-    fc.assert(
+    await fc.assert(
       fc.property(sums, ([bits, value, offset]) => {
         const space = idSpace(bits)
         const sum = addToId(space, toId(space, value), offset)
@@ -123,19 +123,19 @@ describe('arithmetic of the circle', () => {
     expect(nextId(idSpace(6), '0f')).toBe('10')
   })
 
-  test('finger e starts 2^e after the node, beyond zero too (§4.2)', () => {
+  test('finger e starts 2^e after the node, beyond zero too (§4.2)', async () => {
     const space = idSpace(6)
     const starts = Array.from({ length: 6 }, (_, e) => Number(toNumber(fingerStart(space, '38', e))))
     expect(starts).toEqual([57, 58, 60, 0, 8, 24])
-    fc.assert(
+    await fc.assert(
       fc.property(id160, fc.integer({ min: 0, max: 159 }), (id, e) => {
         expect(distance(SPACE_160, id, fingerStart(SPACE_160, id, e))).toBe(1n << BigInt(e))
       })
     )
   })
 
-  test('adding distance(a, b) to a gives b', () => {
-    fc.assert(
+  test('adding distance(a, b) to a gives b', async () => {
+    await fc.assert(
       fc.property(id160, id160, (a, b) => {
         const steps = distance(SPACE_160, a, b)
         expect(steps >= 0n && steps < SIZE).toBe(true)
@@ -144,8 +144,8 @@ describe('arithmetic of the circle', () => {
     )
   })
 
-  test('clockwiseFrom sorts by distance from the origin, the origin first', () => {
-    fc.assert(
+  test('clockwiseFrom sorts by distance from the origin, the origin first', async () => {
+    await fc.assert(
       fc.property(id160, fc.array(id160, { maxLength: 20 }), (origin, ids) => {
         const byDistance = (a: Id, b: Id): number => {
           const difference = distance(SPACE_160, origin, a) - distance(SPACE_160, origin, b)
@@ -160,12 +160,12 @@ describe('arithmetic of the circle', () => {
 })
 
 describe('fractions of a turn', () => {
-  test('turnOf is value over size to twelve digits, and never a whole turn, on any number of bits', () => {
+  test('turnOf is value over size to twelve digits, and never a whole turn, on any number of bits', async () => {
     const positions = fc.integer({ min: 1, max: 160 }).chain((bits) => {
       const max = (1n << BigInt(bits)) - 1n
       return fc.tuple(fc.constant(bits), fc.oneof(fc.bigInt({ min: 0n, max }), fc.constant(max)))
     })
-    fc.assert(
+    await fc.assert(
       fc.property(positions, ([bits, value]) => {
         const space = idSpace(bits)
         const turn = turnOf(space, toId(space, value))
@@ -178,9 +178,9 @@ describe('fractions of a turn', () => {
     )
   })
 
-  test('the shares of all arcs of a ring add up to one circle', () => {
+  test('the shares of all arcs of a ring add up to one circle', async () => {
     const positions = fc.uniqueArray(id160, { minLength: 1, maxLength: 12, selector: (id) => id.slice(0, 12) })
-    fc.assert(
+    await fc.assert(
       fc.property(positions, (nodes) => {
         const sorted = [...nodes].sort()
         const shares = sorted.map((node, i) => arcShare(SPACE_160, sorted.at(i - 1) as Id, node))
@@ -192,8 +192,8 @@ describe('fractions of a turn', () => {
 })
 
 describe('ids as people write them', () => {
-  test('parseId takes any case, a prefix, blanks and missing zeros', () => {
-    fc.assert(
+  test('parseId takes any case, a prefix, blanks and missing zeros', async () => {
+    await fc.assert(
       fc.property(number160, fc.boolean(), fc.boolean(), (value, upper, prefix) => {
         const digits = value.toString(16)
         const typed = ` ${prefix ? '0x' : ''}${upper ? digits.toUpperCase() : digits} `
@@ -213,8 +213,8 @@ describe('ids as people write them', () => {
     expect(() => parseId(SPACE_160, tooLong)).toThrow(new RangeError(`id does not fit in 160 bits: ${tooLong}`))
   })
 
-  test('isId takes exactly what toId writes', () => {
-    fc.assert(
+  test('isId takes exactly what toId writes', async () => {
+    await fc.assert(
       fc.property(id160, (id) => {
         expect(isId(SPACE_160, id)).toBe(true)
         expect(isId(SPACE_160, id.slice(1))).toBe(false)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { keyOf, keyText } from './key-text'
 
@@ -18,9 +18,9 @@ test.each([
   expect(keyText(key)).toBe(text)
 })
 
-test('what is shown is read as the same key', () => {
+test('what is shown is read as the same key', async () => {
   const key = fc.string({ unit: fc.constantFrom(...'ab "\\\n\t\u00a0\u200b', '\u{e0067}'), minLength: 1, maxLength: 8 })
   const isReadAgain = (one: string): boolean => keyOf(keyText(one)) === one
-  fc.assert(fc.property(key, isReadAgain))
-  fc.assert(fc.property(fc.string({ unit: 'binary', minLength: 1 }), isReadAgain))
+  await fc.assert(fc.property(key, isReadAgain))
+  await fc.assert(fc.property(fc.string({ unit: 'binary', minLength: 1 }), isReadAgain))
 })

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from './limits'
 import { keyError, valueError } from './values'
 
-test('a key is refused exactly when it is too long or empty', () => {
-  fc.assert(
+test('a key is refused exactly when it is too long or empty', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 10 }), fc.nat(400), (piece, times) => {
       const key = piece.repeat(times)
       const bytes = Buffer.byteLength(key)

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decodeLeniently, decodeText, encodingOf, lineAt, quoted, TextError, wholeText } from './text'
 
 describe('decoding', () => {
-  test('gives back what was encoded, byte order mark or not', () => {
-    fc.assert(
+  test('gives back what was encoded, byte order mark or not', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         const bytes = new TextEncoder().encode(text)
         expect(decodeText(bytes)).toBe(text.replace(/^\ufeff/, ''))
@@ -13,8 +13,8 @@ describe('decoding', () => {
     )
   })
 
-  test('rejects any invalid UTF-8, and names the line', () => {
-    fc.assert(
+  test('rejects any invalid UTF-8, and names the line', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         const lenient = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes)
         const same = Buffer.from(lenient).equals(Buffer.from(bytes))
@@ -64,8 +64,8 @@ test('a line ends with LF, CRLF or CR', () => {
 })
 
 describe('quoting', () => {
-  test('is JSON where that is short, and never longer than allowed', () => {
-    fc.assert(
+  test('is JSON where that is short, and never longer than allowed', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.integer({ min: 10, max: 100 }), (value, most) => {
         const json = JSON.stringify(value)
         const text = quoted(value, most)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ReplacedWrite, StoredRecord } from '../messages'
 import { recordWith } from '../test/testing'
@@ -88,11 +88,11 @@ test('the entries of an arc are listed page by page', () => {
   ])
 })
 
-test('the history is known back to its first gap, in whatever order entries arrive and expire', () => {
+test('the history is known back to its first gap, in whatever order entries arrive and expire', async () => {
   // Write n replaces write n - 1, or one of another history.
   const arrival = fc.record({ by: fc.integer({ min: 2, max: 12 }), afterMs: fc.constantFrom(0, 0, 0, 4000) })
   const inOrder = fc.integer({ min: 1, max: 11 }).map((n) => Array.from({ length: n }, (_, i) => i + 2))
-  fc.assert(
+  await fc.assert(
     fc.property(inOrder, fc.array(arrival), fc.array(fc.nat(12), { maxLength: 2 }), (first, later, foreign) => {
       const log = new DedupLog()
       const arrivals = [...first.filter((by) => by % 5 !== 0).map((by) => ({ by, afterMs: 1000 })), ...later]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Id, inArc } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../messages'
@@ -77,8 +77,8 @@ function spread(n: number): Id {
 }
 
 describe('the digest of an arc', () => {
-  test('is that of its records, whatever was written and dropped before', () => {
-    fc.assert(
+  test('is that of its records, whatever was written and dropped before', async () => {
+    await fc.assert(
       fc.property(writes, arc, (steps, { start, end }) => {
         const held = holding(steps)
         expect(held.tree.digest(start, end)).toBe(digestOf(held.within(start, end)))
@@ -99,7 +99,7 @@ describe('the digest of an arc', () => {
 describe('two trees', () => {
   test('find exactly the ids of an arc whose records differ', async () => {
     await fc.assert(
-      fc.asyncProperty(writes, writes, arc, async (a, b, { start, end }) => {
+      fc.property(writes, writes, arc, async (a, b, { start, end }) => {
         const [mine, theirs] = [holding(a), holding(b)]
         const { fetchBranches } = countingPeer(theirs, start, end)
         const found = await differingIds(mine.tree, { start, end }, fetchBranches)

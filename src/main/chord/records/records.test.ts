@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { StoredRecord, Version } from '../messages'
 import { compareVersions, digestOf, formatVersion, isExpired, isVisible, nextVersion, replaces } from './records'
@@ -37,8 +37,8 @@ const holding = (incoming: readonly StoredRecord[]): Held => merge(new Map(), in
 const sign = (a: Version, b: Version): number => Math.sign(compareVersions(a, b))
 
 describe('order of versions (docs/internals/protocol.md §4)', () => {
-  test('is total: antisymmetric, transitive, and equal only for the same version', () => {
-    fc.assert(
+  test('is total: antisymmetric, transitive, and equal only for the same version', async () => {
+    await fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(sign(a, b) + sign(b, a)).toBe(0)
         expect(sign(a, b) === 0).toBe(formatVersion(a) === formatVersion(b))
@@ -60,8 +60,8 @@ describe('order of versions (docs/internals/protocol.md §4)', () => {
 })
 
 describe('merging by version', () => {
-  test('is commutative: replicas that saw the same records hold the same, whatever the order', () => {
-    fc.assert(
+  test('is commutative: replicas that saw the same records hold the same, whatever the order', async () => {
+    await fc.assert(
       fc.property(records, fc.integer(), (seen, turn) => {
         const cut = seen.length === 0 ? 0 : Math.abs(turn) % seen.length
         const other = [...seen.slice(cut), ...seen.slice(0, cut)].reverse()
@@ -70,16 +70,16 @@ describe('merging by version', () => {
     )
   })
 
-  test('is associative: merging two replicas equals applying the records of both', () => {
-    fc.assert(
+  test('is associative: merging two replicas equals applying the records of both', async () => {
+    await fc.assert(
       fc.property(records, records, (a, b) => {
         expect([...merge(holding(a), holding(b).values())].sort()).toEqual([...holding([...a, ...b])].sort())
       })
     )
   })
 
-  test('is idempotent: a record replaces neither itself nor what it came from', () => {
-    fc.assert(
+  test('is idempotent: a record replaces neither itself nor what it came from', async () => {
+    await fc.assert(
       fc.property(records, (seen) => {
         const held = holding(seen)
         expect(merge(held, seen)).toEqual(held)
@@ -88,8 +88,8 @@ describe('merging by version', () => {
     )
   })
 
-  test('never goes back, and a late message does not bring a deleted key back (L6, L8)', () => {
-    fc.assert(
+  test('never goes back, and a late message does not bring a deleted key back (L6, L8)', async () => {
+    await fc.assert(
       fc.property(records, records, (early, late) => {
         const before = holding(early)
         const after = merge(before, late)
@@ -104,8 +104,8 @@ describe('merging by version', () => {
 describe('the version of a write', () => {
   const wall = fc.integer({ min: -3, max: 6 })
 
-  test("is newer than this writer's last and the key's current one, whatever the clock says (L5)", () => {
-    fc.assert(
+  test("is newer than this writer's last and the key's current one, whatever the clock says (L5)", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...WRITERS), wall, version, fc.option(version, { nil: undefined }), (...args) => {
         const [writer, wallMs, last, held] = args
         const next = nextVersion(writer, wallMs, { ...last, writer }, held)
@@ -127,8 +127,8 @@ describe('the version of a write', () => {
 })
 
 describe('digests', () => {
-  test('are equal exactly when the same versions of the same keys are held, in any order', () => {
-    fc.assert(
+  test('are equal exactly when the same versions of the same keys are held, in any order', async () => {
+    await fc.assert(
       fc.property(records, records, (a, b) => {
         const [heldA, heldB] = [[...holding(a).values()], [...holding(b).values()]]
         const versions = (held: readonly StoredRecord[]): string[] =>

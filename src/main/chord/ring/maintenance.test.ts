@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SimClock } from '../../sim/clock'
 import { Maintenance, type Pace } from './maintenance'
@@ -120,7 +120,7 @@ describe('when rounds run', () => {
 
   test('pauses vary by a fifth either way, so that nodes do not synchronise', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }), async (x) => {
+      fc.property(fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }), async (x) => {
         const { clock, maintenance, starts } = rounds(() => false, { random: { next: () => x } })
         maintenance.start()
         await clock.run(20_000)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { clockwiseFrom, type Id, idSpace, inArc, toId } from '../../../shared/ring/ids'
 import { MemoryRing } from '../test/memory-ring'
@@ -27,8 +27,8 @@ describe('the state of an initial member', () => {
   const space = idSpace(6)
   const ids = fc.uniqueArray(fc.integer({ min: 0, max: 63 }), { minLength: 2, maxLength: 20 })
 
-  test('has the neighbours, fingers and views that a scan of all initial members gives', () => {
-    fc.assert(
+  test('has the neighbours, fingers and views that a scan of all initial members gives', async () => {
+    await fc.assert(
       fc.property(ids, fc.integer({ min: 1, max: 4 }), (positions, replicas) => {
         const all = positions.map((place) => toId(space, BigInt(place)))
         const members = all.map((id) => ({ id, life: `incarnation of ${id}`, address: `host:${id}` }))

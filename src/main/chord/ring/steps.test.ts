@@ -1,5 +1,5 @@
 /** Section numbers refer to docs/internals/protocol.md. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { between, clockwiseFrom, type Id, idSpace, nextId, SPACE_160, toId } from '../../../shared/ring/ids'
 import {
@@ -74,8 +74,8 @@ describe('join (§2)', () => {
     expect(join('15', '10', answer('10'), R)).toBeNull()
   })
 
-  test('a node that joins an ideal ring gets r valid successors, and lies between its neighbours', () => {
-    fc.assert(
+  test('a node that joins an ideal ring gets r valid successors, and lies between its neighbours', async () => {
+    await fc.assert(
       fc.property(ring160, fc.nat(), (ring, i) => {
         const [joiner, others] = [at(ring, i), ring.filter((id) => id !== at(ring, i))]
         const m = others.indexOf(at(ring, i - 1))
@@ -98,11 +98,11 @@ describe('stabilize, step 1 (§2)', () => {
     })
   })
 
-  test('the padding skips no node, wraps at zero, and grows by one at each death', () => {
+  test('the padding skips no node, wraps at zero, and grows by one at each death', async () => {
     const first = dropHead(space, state('10', '00', '20', '30', 'ff'), R)
     expect(first.succ).toEqual(['30', 'ff', '00'])
     expect(dropHead(space, first, R).succ).toEqual(['ff', '00', '01'])
-    fc.assert(
+    await fc.assert(
       fc.property(ring160, fc.nat(), (ring, i) => {
         const { succ } = dropHead(SPACE_160, ideal(ring, i), R)
         const last = succ[R - 2] as Id
@@ -145,8 +145,8 @@ describe('stabilize, step 1 (§2)', () => {
     expect(next).toEqual({ do: 'notify', peer: '20' })
   })
 
-  test('in an ideal ring it changes nothing and notifies the successor', () => {
-    fc.assert(
+  test('in an ideal ring it changes nothing and notifies the successor', async () => {
+    await fc.assert(
       fc.property(ring160, fc.nat(), (ring, i) => {
         const { state: now, next } = stabilizeFromSuccessor(SPACE_160, ideal(ring, i), ideal(ring, i + 1), R)
         expect(sameState(now, ideal(ring, i))).toBe(true)
@@ -208,8 +208,8 @@ describe('rectify (§2)', () => {
     expect(rectify(before, '18', true).succ).toBe(before.succ)
   })
 
-  test('the predecessor only ever comes nearer while it lives', () => {
-    fc.assert(
+  test('the predecessor only ever comes nearer while it lives', async () => {
+    await fc.assert(
       fc.property(ring160, fc.nat(), fc.nat(), fc.nat(), (ring, n, p, q) => {
         const now: RingState = { self: at(ring, n), pred: at(ring, p), succ: after(ring, n, R) }
         const { pred } = rectify(now, at(ring, q), true)

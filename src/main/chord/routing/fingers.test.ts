@@ -1,5 +1,5 @@
 /** Section numbers refer to the Chord paper (Stoica et al.). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   between,
@@ -36,8 +36,8 @@ describe('foldFingers (§4.2)', () => {
   test.each([
     ['160 bits', SPACE_160, id160, ids160],
     ['6 bits', space6, id6, ids6]
-  ] as const)('finger e is the first node at or after self + 2^e: %s', (_, space, id, ids) => {
-    fc.assert(
+  ] as const)('finger e is the first node at or after self + 2^e: %s', async (_, space, id, ids) => {
+    await fc.assert(
       fc.property(id, ids, (self, known) => {
         const table = unfold(foldFingers(space, self, known))
         const nodes = [...known, self]
@@ -48,8 +48,8 @@ describe('foldFingers (§4.2)', () => {
     )
   })
 
-  test('spans are folded as far as they go, in order and without a gap', () => {
-    fc.assert(
+  test('spans are folded as far as they go, in order and without a gap', async () => {
+    await fc.assert(
       fc.property(id160, ids160, (self, known) => {
         const spans = foldFingers(SPACE_160, self, known)
         expect(spans[0]?.from).toBe(0)
@@ -66,8 +66,8 @@ describe('foldFingers (§4.2)', () => {
     expect(foldFingers(space6, '08', ['08'])).toEqual([{ from: 0, to: 5, node: '08' }])
   })
 
-  test('improves tells exactly whether a node would change the table', () => {
-    fc.assert(
+  test('improves tells exactly whether a node would change the table', async () => {
+    await fc.assert(
       fc.property(id6, ids6, id6, (self, known, id) => {
         const before = foldFingers(space6, self, known)
         const after = foldFingers(space6, self, [...known, id])
@@ -77,8 +77,8 @@ describe('foldFingers (§4.2)', () => {
     )
   })
 
-  test('topExponent is the largest e with self + 2^e at or before the node', () => {
-    fc.assert(
+  test('topExponent is the largest e with self + 2^e at or before the node', async () => {
+    await fc.assert(
       fc.property(id160, id160, (self, id) => {
         const e = topExponent(SPACE_160, self, id)
         const steps = distance(SPACE_160, self, id)
@@ -99,8 +99,8 @@ describe('closestPreceding (§4.3)', () => {
     limit: fc.integer({ min: 1, max: 5 })
   })
 
-  test('returns the same nodes as a scan of the whole table, nearest to the target first', () => {
-    fc.assert(
+  test('returns the same nodes as a scan of the whole table, nearest to the target first', async () => {
+    await fc.assert(
       fc.property(query, ({ self, known, successors, target, dead, limit }) => {
         const spans = foldFingers(space6, self, [...known, ...successors])
         const routes = routesOf(self, spans, successors)
@@ -118,8 +118,8 @@ describe('closestPreceding (§4.3)', () => {
     )
   })
 
-  test("with correct fingers, each step at least halves the distance to the target's predecessor", () => {
-    fc.assert(
+  test("with correct fingers, each step at least halves the distance to the target's predecessor", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(id160, { minLength: 2, maxLength: 24 }), id160, (nodes, target) => {
         const [self] = nodes as [Id]
         const routes = routesOf(self, foldFingers(SPACE_160, self, nodes), [])
@@ -146,8 +146,8 @@ describe('closestPreceding (§4.3)', () => {
     ])
   })
 
-  test('routes are clockwise from the node, without the node itself and without duplicates', () => {
-    fc.assert(
+  test('routes are clockwise from the node, without the node itself and without duplicates', async () => {
+    await fc.assert(
       fc.property(id6, ids6, ids6, (self, known, successors) => {
         const ids = routesOf(self, foldFingers(space6, self, known), successors).map((route) => route.id)
         expect(ids).toEqual([...new Set(ids)].sort(clockwiseFrom(self)))

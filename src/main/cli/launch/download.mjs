@@ -128,11 +128,6 @@ function explain({ code, lines, hasStalled }, folder, hasProxy) {
   const orMirror = 'or set ELECTRON_MIRROR to another download site.'
   const retry = `start again, ${orMirror}`
   if (hasStalled) return failure(`nothing arrived for ${STALLED_AFTER_SECONDS} s`, retry)
-  if (lines.some((line) => line.includes('ERR_REQUIRE_ESM')))
-    return failure(
-      `its installer does not run on Node ${process.versions.node}`,
-      'install Node 22.12 or newer. Node 20 works too, from 20.19.'
-    )
   const isWindows = process.platform === 'win32'
   if (lines.some((line) => line.includes('Cannot find native binding')))
     return failure(

@@ -24,7 +24,10 @@ function start(args: string[], preload = '') {
   writeFileSync(join(folder, 'xdg-open'), '#!/bin/sh\necho "$1" >"$0.link"\n', { mode: 0o755 })
   const PATH = folder + delimiter + process.env['PATH']
   const env = { ...process.env, PATH, DISPLAY: 'none', XDG_CONFIG_HOME: folder, HOME: folder, TORUS_LAB_TOKEN: TOKEN }
-  const child = spawn(process.execPath, ['-r', './preload.cjs', '../cli.cjs', ...args], { cwd: folder, env })
+  const child = spawn(process.execPath, ['-r', join(folder, 'preload.cjs'), '../cli.cjs', ...args], {
+    cwd: folder,
+    env
+  })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)))
   const ended = once(child, 'close').then(([code]) => ({ code: code as number, output }))

@@ -16,7 +16,7 @@ export async function buildCli(): Promise<string> {
     build: {
       ssr: true,
       outDir,
-      target: 'node20.19',
+      target: 'node26',
       minify: false,
       rollupOptions: {
         input: {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { CausalOrder, type EventClock, type Stamped } from './causal-order'
 
@@ -43,7 +43,7 @@ const step = fc.record({
   isLookedAt: fc.boolean()
 })
 
-test('no effect comes before its cause, whatever the clocks say within their error', () => {
+test('no effect comes before its cause, whatever the clocks say within their error', async () => {
   const holds = fc.property(fc.array(step, { maxLength: 40 }), ofEach(0, 20), ofEach(-1, 1), (steps, errors, off) => {
     const machines = errors.map((errorMs) => ({ clock: { errorMs }, lamport: 0, known: new Set<string>() }))
     const clocks = new Map<object, EventClock>()
@@ -81,5 +81,5 @@ test('no effect comes before its cause, whatever the clocks say within their err
         expect([cause, a < b, given[a]!.atMs <= given[b]!.atMs]).toEqual([cause, true, true])
       }
   })
-  fc.assert(holds, { numRuns: 500 })
+  await fc.assert(holds, { numRuns: 500 })
 })

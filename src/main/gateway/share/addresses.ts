@@ -28,13 +28,11 @@ export function rankAddresses(interfaces: Interfaces, uplinks: readonly string[]
     return list.map((one) => ({ address: one.address, name, kind: kindOf(one, route >= 0), route }))
   })
   const rank = ({ kind }: OwnAddress): number => KINDS.indexOf(kind)
-  return (
-    all
-      // A link-local IPv6 address needs a zone, which browsers do not accept in a URL.
-      .filter(({ address }) => !/^(fe80:|::1$)/i.test(address))
-      .sort((a, b) => rank(a) - rank(b) || Number(isV6(a.address)) - Number(isV6(b.address)) || a.route - b.route)
-      .map(({ address, name, kind }) => ({ address, name, kind }))
-  )
+  return all
+    // A link-local IPv6 address needs a zone, which browsers do not accept in a URL.
+    .filter(({ address }) => !/^(fe80:|::1$)/i.test(address))
+    .sort((a, b) => rank(a) - rank(b) || Number(isV6(a.address)) - Number(isV6(b.address)) || a.route - b.route)
+    .map(({ address, name, kind }) => ({ address, name, kind }))
 }
 
 export const isV6 = (address: string): boolean => address.includes(':')

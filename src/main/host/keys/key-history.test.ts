@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { idSpace, toId } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
@@ -37,7 +37,7 @@ test('the history returns the replicas of any past moment, after any writes, dro
     n: fc.integer({ min: 1, max: 8 })
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
       let atMs = 0
       const index = new KeyIndex({ space, wall: () => atMs, atMs: () => atMs })
       const open = (node: string) => new StoreListener(new MemoryStore(), node, index)

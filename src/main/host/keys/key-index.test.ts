@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, expect, test } from 'vitest'
 import { type Id, idSpace, inArc, toId } from '../../../shared/ring/ids'
 import type { StoredRecord, Version } from '../../chord/messages'
@@ -329,7 +329,7 @@ function take({ node, n, act }: Step, model: Model, counter: number): void {
 
 test('after any sequence of operations, the index matches the stores’ keys and losses', async () => {
   await fc.assert(
-    fc.asyncProperty(steps, fc.boolean(), async (steps, listEarly) => {
+    fc.property(steps, fc.boolean(), async (steps, listEarly) => {
       stores = new Map()
       nowMs = 1000
       index.clear(space)

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { idSpace, toId } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
@@ -27,7 +27,7 @@ test('every order stays right while keys are added, resized and removed, a few o
   const change = fc.record({ n: fc.nat(199), size: fc.option(fc.nat(5), { freq: 3 }) })
   const rounds = fc.array(fc.array(change, { maxLength: 150, size: 'max' }), { maxLength: 6 })
   await fc.assert(
-    fc.asyncProperty(rounds, async (all) => {
+    fc.property(rounds, async (all) => {
       const index = newIndex()
       const sizes = new Map<number, number>()
       for (const changes of all) {

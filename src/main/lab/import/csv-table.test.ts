@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { csvLine } from '../../../shared/formats/csv'
 import { decodeText } from '../../../shared/util/text'
@@ -121,10 +121,10 @@ test.each([
   expect(parseEntries('csv', text).entries).toMatchObject([{ key, data }])
 })
 
-test('tables that the lab writes come back unchanged', () => {
+test('tables that the lab writes come back unchanged', async () => {
   const word = fc.string({ unit: fc.constantFrom(...'a0=+-@\'",;\t\r\n e1.'), minLength: 1, maxLength: 8 })
   const pairs = fc.uniqueArray(fc.tuple(word, word), { selector: ([key]) => key, minLength: 1, maxLength: 5 })
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, (rows) => {
       const { entries } = parseEntries('csv', [['key', 'value'], ...rows].map(csvLine).join(''))
       expect(entries.map(({ key, data }) => [key, data])).toEqual(rows)
@@ -132,10 +132,10 @@ test('tables that the lab writes come back unchanged', () => {
   )
 })
 
-test('quoted cells of a padded table come back unchanged', () => {
+test('quoted cells of a padded table come back unchanged', async () => {
   const word = fc.string({ unit: fc.constantFrom(...'aé",;\t\n '), maxLength: 4 })
   const padding = fc.constantFrom('', ' ', '   ')
-  fc.assert(
+  await fc.assert(
     fc.property(word, word, padding, fc.constantFrom(',', ';', '\t'), (end, data, pad, separator) => {
       const row = [`k${end}`, data].map((cell) => `${pad}"${cell.replaceAll('"', '""')}"${pad}`).join(separator)
       expect(parseEntries('csv', `key ${separator}value\n${row}\n`).entries).toMatchObject([{ key: `k${end}`, data }])

@@ -1,7 +1,7 @@
 /**
  * Concurrent commands, as from two windows or a script. No combination may leave a server that is not a listed node.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { CommandName, Request } from '../../../shared/api/contract'
 import { LIVE_STATES } from '../../../shared/model/types'
@@ -89,7 +89,7 @@ test('three overlapping commands on one node leave a healthy ring with one serve
   const step = fc.record({ name: fc.constantFrom(...NAMES), afterMs: fc.constantFrom(0, 0, 0, 1, 3) })
   const trace = fc.array(step, { minLength: 3, maxLength: 3 })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom<State[]>('running', 'crashed', 'none'), trace, async (state, steps) => {
+    fc.property(fc.constantFrom<State[]>('running', 'crashed', 'none'), trace, async (state, steps) => {
       const node = await ringWith(state)
       await Promise.all(
         steps.map(async ({ name, afterMs }) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
 import type { FaultInput } from '../../../shared/model/fault'
 import { foldBatch } from '../../../shared/model/lab-state'
@@ -32,7 +32,7 @@ test('any moment of a random run is rebuilt as it was', async () => {
       key: fc.nat()
     })
   )
-  const acts = fc.sample(act, { numRuns: 25, seed: 7 })
+  const acts = await fc.sample(act, { numRuns: 25, seed: 7 })
   for (const { do: what, key } of acts) {
     const nodes = [...lab.model.nodes.values()]
     const node = nodes[key % Math.max(1, nodes.length)]?.id ?? ''
@@ -69,7 +69,7 @@ test('any moment of a random run with faults, held messages and breakpoints is r
     at: fc.nat(),
     forMs: fc.option(fc.integer({ min: 1, max: 60 }), { nil: undefined })
   })
-  for (const { kind, at, forMs } of fc.sample(act, { numRuns: 40, seed: 11 })) {
+  for (const { kind, at, forMs } of await fc.sample(act, { numRuns: 40, seed: 11 })) {
     const ids = [...lab.model.nodes.keys()]
     const [from = '', to = ''] = [ids[at % ids.length], ids[(at + 1) % ids.length]]
     if (kind === 'drop') await set({ kind, from, to: null, percent: 30 }, forMs)

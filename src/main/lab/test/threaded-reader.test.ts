@@ -23,7 +23,7 @@ beforeAll(async () => {
     build: {
       ssr: 'src/main/lab/import/worker.ts',
       outDir,
-      target: 'node20.19',
+      target: 'node26',
       minify: false,
       rollupOptions: { output: { format: 'cjs', entryFileNames: 'reader.cjs' } }
     }

@@ -29,7 +29,7 @@ beforeAll(async () => {
     build: {
       ssr: 'src/main/cluster/thread/worker.ts',
       outDir,
-      target: 'node20.19',
+      target: 'node26',
       minify: false,
       rollupOptions: { output: { format: 'cjs', entryFileNames: 'host.cjs' } }
     }

@@ -21,15 +21,9 @@ const distinct = <T>(all: readonly T[], keyOf: (one: T) => unknown): number => n
 const isNear = (a: number, b: number): boolean => a > 0 && a <= 2 * b && b <= 2 * a
 const userOf = ({ student }: DownloadName): string => `${student.name}_${student.id}`
 
-/** `Map.groupBy` needs Node 21. */
-export function groupBy<T>(all: readonly T[], keyOf: (one: T) => unknown): [T, ...T[]][] {
-  const groups = new Map<unknown, [T, ...T[]]>()
-  for (const one of all) {
-    const key = keyOf(one)
-    if (groups.get(key)?.push(one) === undefined) groups.set(key, [one])
-  }
-  return [...groups.values()]
-}
+/** The items that share a key, in the order of their first ones. */
+export const groupBy = <T>(all: readonly T[], keyOf: (one: T) => unknown): [T, ...T[]][] =>
+  [...Map.groupBy(all, keyOf).values()] as [T, ...T[]][]
 
 /** The entries whose names have Canvas's form, each with the reading that fits the others. */
 export function canvasItems(entries: readonly Entry[]): CanvasItem[] {

@@ -2,6 +2,7 @@
 import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { extract } from 'tar-stream'
@@ -200,9 +201,9 @@ export class Unpacker {
         yield chunk
       }
     }
-    const streams = [createReadStream(path), ...(/gz$/i.test(path) ? [createGunzip()] : []), bounded, tar]
+    const decoder = /gz$/i.test(path) ? createGunzip() : new PassThrough()
     // An error destroys `tar`, which ends the loop below with that error.
-    pipeline(streams as NodeJS.ReadWriteStream[]).catch(() => undefined)
+    pipeline(createReadStream(path), decoder, bounded, tar as unknown as NodeJS.WritableStream).catch(() => undefined)
     let streamedBytes = 0
     for await (const stream of tar) {
       const { name, type, size = 0 } = stream.header

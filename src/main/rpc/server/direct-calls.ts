@@ -74,7 +74,7 @@ export function serveDirectly(
 ): void {
   const internals = server as unknown as ServerInternals
   for (const http2 of internals.http2Servers.keys()) {
-    const [fallback] = http2.listeners('stream') as [StreamListener]
+    const [fallback] = http2.listeners('stream') as unknown as [StreamListener]
     const serve = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, abort: OnError): void => {
       const path = headers[':path'] ?? ''
       const handler = handlers.get(path)
@@ -96,7 +96,7 @@ export function serveDirectly(
         stream.close(constants.NGHTTP2_INTERNAL_ERROR)
         onError(cause)
       }
-      guarded(serve, abort)(stream, headers, abort)
+      guarded(serve, abort)(stream as ServerHttp2Stream, headers, abort)
     })
   }
 }

@@ -8,7 +8,7 @@ import { connect as connectTcp, type Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import { MAX_VALUES_PER_CONNECTION } from '../../../shared/ring/limits'
@@ -215,8 +215,8 @@ async function expectServing(caller: Caller, isDirect: boolean, handler: Handler
 }
 
 test('both paths survive an interrupted call and treat it alike', { timeout: 180_000 + RUNS * 500 }, async () => {
-  const alike = fc.asyncProperty(cases, async (one) => {
+  const alike = fc.property(cases, async (one) => {
     expect(await play(one, true)).toEqual(await play(one, false))
   })
-  await fc.assert(alike, { numRuns: RUNS, endOnFailure: true, timeout: 30_000 })
+  await fc.assert(alike, { numRuns: RUNS, endOnFailure: true, plugins: [fc.timeout(30_000)] })
 })

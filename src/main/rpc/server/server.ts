@@ -212,7 +212,7 @@ export class RingServer implements NodeServer {
     for (const name of HEALTH_NAMES) this.#health.setStatus(name, 'NOT_SERVING')
     this.#connections.shut()
     let timer: NodeJS.Timeout | undefined
-    // From Node 24 on, `tryShutdown` calls back without waiting for calls in flight, so wait for the sockets too.
+    // `tryShutdown` calls back without waiting for calls in flight, so wait for the sockets too.
     await Promise.race([
       Promise.all([this.#connections.closed(), new Promise((resolve) => this.#server.tryShutdown(resolve))]),
       new Promise<void>((resolve) => (timer = setTimeout(resolve, boundMs)))

@@ -1,5 +1,5 @@
 import type { ServiceDefinition } from '@grpc/grpc-js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import type { Method } from '../../chord/messages'
@@ -121,10 +121,10 @@ interface DecodedFrame {
 }
 
 describe('frames', () => {
-  test('round-trip in order, many to a message', () => {
+  test('round-trip in order, many to a message', async () => {
     const writer = new FrameWriter(WIDTH)
     const reader = new FrameReader(WIDTH)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 12 }), (sent) => {
         for (const each of sent) write(writer, each)
         const arrived: Sent[] = []
@@ -136,10 +136,10 @@ describe('frames', () => {
     )
   })
 
-  test('are encoded as the proto file specifies', () => {
+  test('are encoded as the proto file specifies', async () => {
     const link = (protos()['toruslab.Ring'] as ServiceDefinition).Link!
     const writer = new FrameWriter(WIDTH)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 5 }), (sent) => {
         for (const each of sent) write(writer, each)
         const { frames } = link.requestDeserialize(writer.take()) as unknown as { frames: DecodedFrame[] }
@@ -195,9 +195,9 @@ describe('frames', () => {
     expect(message).toMatch(/^☃{340}…$/)
   })
 
-  test('of garbage are refused as invalid', () => {
+  test('of garbage are refused as invalid', async () => {
     const reader = new FrameReader(WIDTH)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (rubbish) => {
         try {
           reader.each(Buffer.from(rubbish), () => undefined)

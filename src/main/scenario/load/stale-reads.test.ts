@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { judge, type Operation, type Value } from '../../invariants/linearizability'
 import { StaleReads } from './stale-reads'
@@ -19,14 +19,14 @@ it('calls a read stale if its value was replaced before it started', () => {
   expect(fresh.reads('k')(null)).toBe(false)
 })
 
-it('finds no stale read in a linearizable history', () => {
+it('finds no stale read in a linearizable history', async () => {
   const step = fc.record({
     kind: fc.constantFrom('read' as const, 'write' as const, 'delete' as const),
     client: fc.integer({ min: 0, max: 2 }),
     answer: fc.nat(5),
     isLost: fc.boolean()
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 14 }), (steps) => {
       const fresh = new StaleReads()
       const operations: Operation[] = []

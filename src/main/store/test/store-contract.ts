@@ -1,5 +1,5 @@
 /** The contract of Store. Each implementation's test file runs it. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Id } from '../../../shared/ring/ids'
 import { clockwiseFrom, inArc } from '../../../shared/ring/ids'
@@ -133,8 +133,8 @@ export function storeContract(name: string, make: () => Store): void {
       expect(seen).toEqual(['1', '2', '4'])
     })
 
-    test('agrees with a sorted list after any sequence of steps', () => {
-      fc.assert(
+    test('agrees with a sorted list after any sequence of steps', async () => {
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
           const store = make()
           const model = new Map<string, StoredRecord>()

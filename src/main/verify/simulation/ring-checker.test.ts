@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { idealRing, brokenSafety, regimeOf } from '../../invariants/predicates'
 import { RingChecker } from './ring-checker'
@@ -11,8 +11,8 @@ const change = fc.oneof(
   { weight: 1, arbitrary: fc.record({ id, succ: fc.constant(undefined), pred: id }) }
 )
 
-test('agrees with the predicates, after every change', () => {
-  fc.assert(
+test('agrees with the predicates, after every change', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), fc.integer({ min: 2, max: 3 }), (changes, r) => {
       const watch = new RingChecker(r)
       for (const [self, belief] of idealRing(IDS.slice(0, 6), r)) watch.set(self, belief)

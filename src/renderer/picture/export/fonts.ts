@@ -47,7 +47,7 @@ async function fontFaces(): Promise<string> {
   return (await Promise.all(faces)).join('')
 }
 
-async function fontFace(style: CSSStyleDeclaration, base: string): Promise<string> {
+async function fontFace(style: CSSFontFaceRule['style'], base: string): Promise<string> {
   const [, path = ''] = /url\("([^"]+)"\)/.exec(style.getPropertyValue('src')) ?? []
   const url = path.startsWith('data:') ? path : await dataUrl(new URL(path, base))
   const copied = ['font-family', 'font-weight', 'unicode-range'].map(

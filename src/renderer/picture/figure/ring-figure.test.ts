@@ -1,6 +1,6 @@
 /** SVG snapshots of seeded rings. They are saved beside this test, so any visual change shows up in a diff. */
 import { Resvg } from '@resvg/resvg-js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { placeRing } from './ring-model'
 import { ringFrame } from '../geometry/frame'
@@ -189,8 +189,8 @@ test('nodes whose picture did not change stay identical objects', () => {
   expect(changed.filter((node, index) => node !== first[index])).toHaveLength(1)
 })
 
-test('a picture is well-formed whatever characters a key contains', () => {
-  fc.assert(
+test('a picture is well-formed whatever characters a key contains', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 40 }), (text) => {
       const key = `\0\u0001\u001b\t\n\ufffe\uffff\ud800 & <"${text}`
       const shape = { tag: 'text', attrs: { x: 1, y: 2 }, runs: [{ text: key }, { text: key, size: 9 }] } as const

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { shortestTurn, wrapTurn } from './polar'
 import { evenSpacing, mixSpacing, shownTurn, trueAnchors, trueTurn, TRUE_SPACING } from './spacing'
@@ -15,8 +15,8 @@ describe('spacing', () => {
     expect(shownTurn(trueAnchors([0.1, 0.9]), 0.01)).toBeCloseTo(0.01, 12)
   })
 
-  test('even spacing puts neighbours 1/n apart', () => {
-    fc.assert(
+  test('even spacing puts neighbours 1/n apart', async () => {
+    await fc.assert(
       fc.property(turns, (all) => {
         const spacing = evenSpacing(all)
         const shown = [...all].sort((a, b) => a - b).map((turn) => shownTurn(spacing, turn))
@@ -37,8 +37,8 @@ describe('spacing', () => {
     expect(along.every((distance) => distance > 0 && distance < wrapTurn(to - from))).toBe(true)
   })
 
-  test('trueTurn undoes shownTurn, also half way between the two', () => {
-    fc.assert(
+  test('trueTurn undoes shownTurn, also half way between the two', async () => {
+    await fc.assert(
       fc.property(turns, place, fc.constantFrom(0, 0.5, 1), (all, turn, share) => {
         const spacing = mixSpacing(trueAnchors(all), evenSpacing(all), share)
         expect(Math.abs(shortestTurn(turn, trueTurn(spacing, shownTurn(spacing, turn))))).toBeLessThan(1e-6)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Fault } from '../../../../shared/model/fault'
 import type { Id } from '../../../../shared/ring/ids'
@@ -39,8 +39,8 @@ async function ringOf(count: number, ...faults: ((nodes: readonly ChordNode[]) =
 describe('one sample', () => {
   const delay = fc.double({ min: 0, max: 500, noNaN: true })
 
-  test('is off by half the delay asymmetry, and by at most half the round trip', () => {
-    fc.assert(
+  test('is off by half the delay asymmetry, and by at most half the round trip', async () => {
+    await fc.assert(
       fc.property(
         delay,
         delay,
