@@ -1,8 +1,8 @@
 /** Embeds the window's fonts in an SVG file, which cannot load them when it is shown as an image. */
 import { base64Of } from '../../state/text/value'
 
-/** The faces of our own texts, by their first range: Latin and the symbols. The viewer's fonts draw the rest. */
-const OWN_TEXTS = /^U\+(0+-0*FF|2070-207B)\b/i
+/** The faces of our own texts, by a range of each: ASCII and the symbols. The viewer's fonts draw the rest. */
+const OWN_TEXTS = /U\+(0*20-0*7E|2070-207B)\b/i
 
 let embedded: Promise<string> | null = null
 
