@@ -11,6 +11,7 @@ import { NewRing } from './new-ring'
 import { Recordings } from '../../features/recordings/recordings-sheet'
 import { ShareDialog } from '../../features/share/share-dialog'
 import { Palette } from '../palette/palette'
+import { IS_IN_TAB } from '../../ui/runtime'
 import { Settings } from './settings'
 
 /** All dialogs and the context menu. */
@@ -31,7 +32,8 @@ export function Overlays() {
       <Palette />
       <Recordings />
       <Settings />
-      <ShareDialog />
+      {/* A tab has no server to share, and its file must stay small. */}
+      {IS_IN_TAB ? null : <ShareDialog />}
       <Confirm />
     </>
   )
