@@ -66,8 +66,10 @@ describe('keys', () => {
 })
 
 test('a value that starts with a dash: the error suggests --', async () => {
-  expect((await ran('put', 'k', '-5', ...at)).err).toContain('put -- before an argument that starts with a dash')
-  expect((await ran('put', ...at, '--', 'k', '-5')).code).toBe(0)
+  expect((await ran('put', 'k', '-x', ...at)).err).toContain('put -- before an argument that starts with a dash')
+  expect((await ran('put', ...at, '--', 'k', '-x')).code).toBe(0)
+  expect((await ran('get', 'k', ...at)).out).toBe('-x')
+  expect((await ran('put', 'k', '-5', ...at)).code).toBe(0)
   expect((await ran('get', 'k', ...at)).out).toBe('-5')
 })
 
