@@ -178,7 +178,11 @@ describe('for generated classes', () => {
         const rows = await prepareClass(file)
         expect(rows.map(({ student }) => student?.id)).toEqual(archives.map((_, i) => String(100 + i)))
         for (const [i, { program, text, root }] of rows.entries()) {
-          if (archives[i]!.damage === null || typeof program !== 'string') expect(text).toBe(`${i}${filler}`)
+          const { damage: fault, isTar, paths } = archives[i]!
+          // A null byte in a name can make the header of a tar archive invalid.
+          if (isTar && fault === null && paths.join().includes('\0') && typeof program === 'string')
+            expect(program).toContain('contains a null byte. ')
+          else if (fault === null || typeof program !== 'string') expect(text).toBe(`${i}${filler}`)
           expect(readdirSync(dirname(root))).toEqual(['files'])
           const written = readdirSync(root, { recursive: true, withFileTypes: true }).filter(
             (one) => one.isFile() && one.parentPath !== root

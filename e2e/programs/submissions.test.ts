@@ -236,7 +236,7 @@ describe('unpacking', () => {
       folderOf({ 'a.tgz': wrong, 'b.tgz': await tgz([{ name: 'x', pax } as never, '']) })
     )
     expect(errors).toMatch(
-      /a.tgz was not unpacked: incorrect data check[^]*b.tgz was not unpacked: a header is too large/
+      /a.tgz was not unpacked: incorrect data check[^]*b.tgz was not unpacked: Header exceeds max size/
     )
     expect(has('a.tgz.unpacked/node.py')).toBe(false)
   })

@@ -55,7 +55,7 @@ const byName = (a: Entry, b: Entry): number => COLLATOR.compare(a.name, b.name)
 /** Why a file operation failed, without the path that Node puts in its message. */
 export function reasonOf(cause: unknown): string {
   const { message, syscall } = cause as NodeJS.ErrnoException
-  return syscall === undefined ? message : message.replace(/^\w+: |, \w+( '.*)?$/gs, '')
+  return syscall === undefined ? message.replace(/\.$/, '') : message.replace(/^\w+: |, \w+( '.*)?$/gs, '')
 }
 
 /** Whether a path is a symbolic link to something outside its own folder. */

@@ -34,8 +34,6 @@ export const isPacked = (name: string): boolean => isArchive(name) || UNSUPPORTE
 const MAX_NAME_CHARS = 255
 /** Skipping an entry of a tar archive means inflating it, so it may hold only this multiple of the size limit. */
 const TAR_SKIP_FACTOR = 8
-/** tar-stream holds an extended header in memory, whatever its size. */
-const MAX_TAR_HEADER_BYTES = 16 * 2 ** 20
 
 /** A name that every system accepts as one part of a path. */
 export function safeName(name: string): string {
@@ -194,21 +192,13 @@ export class Unpacker {
 
   async #addTar(path: string, folder: readonly string[], depth: number): Promise<void> {
     const tar = extract()
-    let allowedBytes = MAX_TAR_HEADER_BYTES
-    async function* bounded(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
-      for await (const chunk of chunks) {
-        if ((allowedBytes -= chunk.length) < 0) throw new Error('a header is too large')
-        yield chunk
-      }
-    }
     const decoder = /gz$/i.test(path) ? createGunzip() : new PassThrough()
     // An error destroys `tar`, which ends the loop below with that error.
-    pipeline(createReadStream(path), decoder, bounded, tar as unknown as NodeJS.WritableStream).catch(() => undefined)
+    pipeline(createReadStream(path), decoder, tar as unknown as NodeJS.WritableStream).catch(() => undefined)
     let streamedBytes = 0
     for await (const stream of tar) {
       const { name, type, size = 0 } = stream.header
       if ((streamedBytes += size) > TAR_SKIP_FACTOR * this.#limits.bytes) throw new Error('it is too large')
-      allowedBytes = size + MAX_TAR_HEADER_BYTES
       if (!this.#countEntry()) return
       if (type === 'directory') continue
       const chunks = (stream as AsyncIterable<Buffer>)[Symbol.asyncIterator]()
