@@ -70,6 +70,8 @@ describe('a stream of the process', () => {
     remark('still without a range')
     progress.end()
     written.mockRestore()
-    expect(terminal.read().toString()).toBe('\r\u001b[Khanding over 42 keys\r\u001b[Kstill without a range\n')
+    expect(terminal.read(terminal.readableLength).toString()).toBe(
+      '\r\u001b[Khanding over 42 keys\r\u001b[Kstill without a range\n'
+    )
   })
 })
