@@ -78,7 +78,12 @@ export function serveDirectly(
     const serve = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, abort: OnError): void => {
       const path = headers[':path'] ?? ''
       const handler = handlers.get(path)
-      if (handler === undefined || !isPlain(headers)) return fallback(stream, headers)
+      if (handler === undefined) return fallback(stream, headers)
+      if (!isPlain(headers)) {
+        // Node also emits `end` after the caller's reset, and grpc-js would then serve the cancelled call.
+        stream.once('aborted', () => stream.removeAllListeners('end'))
+        return fallback(stream, headers)
+      }
       const timeoutMs = timeoutOf(headers)
       const peer = peerOf(stream)
       const needsMetadata = admission.needsCredentials || TRACE_KEY in headers
