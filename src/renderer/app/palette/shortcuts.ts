@@ -35,6 +35,7 @@ export function listenToKeys(): () => void {
   const listening = new AbortController()
   const { signal } = listening
   addEventListener('keydown', shieldComposition, { capture: true, signal })
+  addEventListener('keydown', noteClosedDialog, { capture: true, signal })
   watchFocusOrigin(signal)
   for (const type of ['keydown', 'keyup'] as const)
     addEventListener(type, bypassClickedControl, { capture: true, signal })
@@ -52,7 +53,7 @@ function isMeantForForm(event: KeyboardEvent, combo: string): boolean {
 function runShortcut(event: KeyboardEvent): void {
   const combo = comboOf(event)
   if (event.defaultPrevented || isMeantForForm(event, combo)) return
-  const focus = event === forwarded ? 'free' : focusAt(event.target)
+  const focus = event === forwarded || event === inClosedDialog ? 'free' : focusAt(event.target)
   if (IS_MAC && focus === 'typing' && isMacEditingKey(event)) return
   if (!mayAct(combo, focus, windowStore.get().preferences.singleKeys)) return
   if (combo === 'escape') return stepBack(event)
@@ -60,6 +61,18 @@ function runShortcut(event: KeyboardEvent): void {
   if (found === undefined || (event.repeat && !REPEATS.has(combo))) return
   event.preventDefault()
   runCommand(found)
+}
+
+/** The latest key that was pressed in a dialog that had already closed. */
+let inClosedDialog: KeyboardEvent | null = null
+
+/**
+ * A closed dialog keeps the focus for a moment, and must not take the next shortcut. This runs before the dialog's
+ * listeners, so the key that closes it does not count.
+ */
+function noteClosedDialog(event: KeyboardEvent): void {
+  if (event.target instanceof Element && event.target.closest('.dialog:not([data-open])') !== null)
+    inClosedDialog = event
 }
 
 /** The latest copy that `bypassClickedControl` sent. */
