@@ -71,7 +71,7 @@ let inClosedDialog: KeyboardEvent | null = null
  * listeners, so the key that closes it does not count.
  */
 function noteClosedDialog(event: KeyboardEvent): void {
-  if (event.target instanceof Element && event.target.closest('.dialog:not([data-open])') !== null)
+  if (event.target instanceof Element && event.target.closest('[data-dialog]:not([data-open])') !== null)
     inClosedDialog = event
 }
 
