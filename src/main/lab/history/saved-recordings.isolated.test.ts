@@ -48,16 +48,21 @@ async function killed(): Promise<{ crashed: string; before: LabState; after: Lab
   const after = lab.model.state()
   const keys = (await ok(lab, 'key.list', { atMs: after.atMs })).rows
   const crashed = join(folder, 'crashed')
-  const own = runFolder(join(folder, 'first'))
+  // The lab goes on writing, so the conditions are checked on the copy.
   await vi.waitFor(() => {
+    rmSync(crashed, { recursive: true, force: true })
+    cpSync(join(folder, 'first'), crashed, { recursive: true })
+    const own = runFolder(crashed)
     // Both finished blocks, and the key changes.
     expect(readFileSync(join(own, '000001.blocks'), 'utf8').split('\n').length).toBeGreaterThanOrEqual(3)
     const keys = readFileSync(join(own, '000001.keys'), 'utf8').trimEnd().split('\n').at(-1) as string
     expect((JSON.parse(keys) as { keys: { toMs: number } }).keys.toMs).toBeGreaterThanOrEqual(putMs)
     const open = readdirSync(own).filter((name) => name.endsWith('.open'))
-    expect(open.map((name) => readFileSync(join(own, name), 'utf8')).join('')).toContain(`"lastSeq":${after.seq},`)
+    const texts = open.map((name) => readFileSync(join(own, name), 'utf8'))
+    expect(texts.join('')).toContain(`"lastSeq":${after.seq},`)
+    // A file that was copied before or during a write would be reported as cut off.
+    expect(texts.filter((text) => !text.endsWith('\n'))).toEqual([])
   })
-  cpSync(join(folder, 'first'), crashed, { recursive: true })
   return { crashed, before, after, keys }
 }
 
