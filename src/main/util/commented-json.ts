@@ -118,7 +118,7 @@ function issuesOf(issue: z.core.$ZodIssue, value: unknown): PathIssue[] {
 function expectedBy({ errors, message }: z.core.$ZodIssueInvalidUnion): string {
   const kinds = errors.map(([first]) => {
     if (first?.code !== 'invalid_type' || first.path.length > 0) return null
-    return first.expected
+    return first.expected === 'int' ? 'whole number' : first.expected
   })
   return kinds.length === 0 || kinds.includes(null) ? message : `${[...new Set(kinds)].join(' or ')} expected`
 }
