@@ -207,17 +207,23 @@ test('a picture is well-formed whatever characters a key contains', async () => 
   )
 })
 
-test('on a phone, a crashed node’s note is shown only where it clears the key band', () => {
-  const frame = ringFrame(390, 460, 16)
-  const model = seededModel(64)
-  const notes = model.nodes.map((crashed) => {
-    const nodes = [{ ...crashed, state: 'crashed' as const, sinceMs: model.atMs }]
-    const [label] = ringLabels(placeRing({ ...model, nodes }, frame))
-    const { x, y, width, height } = label!.place.box
-    const nearest = (at: number, size: number, centre: number) => Math.max(at, Math.min(at + size, centre)) - centre
-    const distance = Math.hypot(nearest(x, width, frame.centre.x), nearest(y, height, frame.centre.y))
-    if (Math.abs(Math.sin(crashed.turn * 2 * Math.PI)) > 0.99) expect(distance).toBeGreaterThan(frame.sectorOuter)
-    return label!.note
-  })
-  expect(new Set(notes)).toEqual(new Set(['crashed', null]))
-})
+// The second ring has moved up to the edge of the stage, to make room for a close-up.
+test.each([0, 86])(
+  'on a phone, a note is shown only where it clears the key band, with %i px kept free',
+  (wantedBelow) => {
+    const frame = ringFrame(390, 460, 16, { wantedBelow })
+    expect(frame.spaceBelow).toBe(wantedBelow)
+    const model = seededModel(64)
+    const notes = model.nodes.map((crashed) => {
+      const nodes = [{ ...crashed, state: 'crashed' as const, sinceMs: model.atMs }]
+      const [label] = ringLabels(placeRing({ ...model, nodes }, frame))
+      const { x, y, width, height } = label!.place.box
+      const nearest = (at: number, size: number, centre: number) => Math.max(at, Math.min(at + size, centre)) - centre
+      const distance = Math.hypot(nearest(x, width, frame.centre.x), nearest(y, height, frame.centre.y))
+      const isAtSide = Math.abs(Math.sin(crashed.turn * 2 * Math.PI)) > 0.99
+      if (isAtSide || label!.note !== null) expect(distance).toBeGreaterThan(frame.sectorOuter)
+      return label!.note
+    })
+    expect(new Set(notes)).toEqual(new Set(['crashed', null]))
+  }
+)

@@ -53,6 +53,7 @@ export const KEY_LABEL = 'key'
 const AGE_SHOWN_MS = 60_000
 const RECENT_MS = 5_000
 const NOTE_LETTER_PX = 6
+const TWO_LINES_PX = 28
 
 /** The ring's labels, placed so that none touches another label or an obstacle. */
 export const ringLabels = memoized(LABEL_INPUTS, placeAll)
@@ -152,10 +153,11 @@ function nodeWords(
   }
 }
 
-/** On the narrowest stages, the edge would push a wider text onto the key band. The node's glyph says the same. */
+/** On the smallest stages, an edge would push a label with a note onto the key band. The node's glyph says the same. */
 function fitsBeside({ frame }: Placement, turn: number, width: number): boolean {
-  const { x } = pointAt(frame.centre, frame.labelLine, turn)
-  return !frame.tiny || frame.zoom > 1 || width + 4 <= Math.min(x - frame.from, frame.to - x)
+  const { x, y } = pointAt(frame.centre, frame.labelLine, turn)
+  const spare = Math.min(x - frame.from - width, frame.to - x - width, y - TWO_LINES_PX)
+  return !frame.tiny || frame.zoom > 1 || spare >= 4
 }
 
 /** `usual` is the colour for an unremarkable node; null means the colour of its glyph. */

@@ -92,9 +92,12 @@ function boxAt(request: LabelRequest, turn: number, frame: RingFrame): Box {
     Math.abs(x - wanted) > frame.labelLine - frame.radius - RING_GAP_PX / 2
   )
     return boxInside(request, frame)
+  const { above = 0, height } = request
+  // In the upper half, a note lies between the name and the key bars. The lower half has no room to spare for a role.
+  const lift = Math.max(0, -dy) * (height - above - LINE_HEIGHT)
   return {
     x,
-    y: inside(middle.y - LINE_HEIGHT / 2 - (request.above ?? 0), request.height, 0, frame.height, isWhole),
+    y: inside(middle.y - LINE_HEIGHT / 2 - above - lift, height, 0, frame.height, isWhole),
     width: request.width,
     height: request.height
   }
