@@ -126,6 +126,8 @@ describe('command line of the installed program', () => {
     expect(() => read('-x')).toThrow(
       new OptionError('unknown option: -x (put -- before an argument that starts with a dash)')
     )
+    expect(() => read('-5')).toThrow(new OptionError('unknown option: -5'))
+    expect(read('--', '-5')).toMatchObject({ file: resolve('-5') })
     expect(() => read('--open')).toThrow(new OptionError('--open is missing its value'))
     expect(() => read('--user-data-dir=')).toThrow(new OptionError('--user-data-dir is missing its value'))
     expect(() => read('--open=')).toThrow('--open is missing its value')
