@@ -66,7 +66,7 @@ export class Member {
   /** Runs its command, and resolves when it serves, or waits for other nodes. Rejects with its output if it exits. */
   async start(args = this.args): Promise<void> {
     this.#running = startProgram(process.execPath, [CLI, 'node', ...args])
-    await this.#running.prints(/Press Ctrl\+C|The ring is restarting|not served until/)
+    await this.#running.prints(/Press Ctrl\+C|The ring is restarting|not served until|cannot join its ring/)
   }
 
   async stop(signal: Signal): Promise<void> {

@@ -143,3 +143,35 @@ describe.skipIf(process.platform === 'win32')('a ring of processes that lacks a 
     expect(await ring.read(a)).toEqual(ring.written)
   })
 })
+
+test.skipIf(process.platform === 'win32').for(['resumes', 'stops'])(
+  'a node that can join only next to a suspended node says so, and joins when that %s',
+  async (end) => {
+    const ring = await ProcessRing.start(3, true)
+    await ring.write(ring.first)
+    const inOrder = (await ring.first.status()).nodes.map(({ address }) =>
+      ring.members.find((member) => member.address === address)!
+    )
+    const at = inOrder.indexOf(ring.first)
+    const [suspended, restarted] = [inOrder[(at + 1) % 3]!, inOrder[(at + 2) % 3]!]
+    await restarted.stop('SIGINT')
+    await ring.settled([ring.first, suspended])
+    suspended.signal('SIGSTOP')
+    await restarted.start()
+    const advice = `cannot join its ring: only ${ring.first.address} answers. Resume, reconnect or stop ${suspended.address}.`
+    await expect.poll(() => restarted.log).toContain(advice)
+    expect(await isReady(restarted)).toBe(true)
+    for (const args of [['status'], ['get', 'key-1-0']])
+      expect(await runCli(...args, '--at', restarted.address)).toEqual({
+        code: 1,
+        output: expect.stringContaining(advice)
+      })
+
+    if (end === 'resumes') suspended.signal('SIGCONT')
+    else await suspended.stop('SIGKILL')
+    await expect.poll(() => restarted.log).toContain('has joined the ring')
+    expect(restarted.log.split(advice)).toHaveLength(2)
+    if (end === 'stops') await suspended.start()
+    await ring.expectWhole()
+  }
+)

@@ -1,5 +1,5 @@
 /** The wording of the problems for which a live node fails requests. Each text is a headline, a colon and details. */
-import { isRestarting } from '../model/restarting'
+import { isWaiting } from '../model/restarting'
 
 /** The headline of a disk that is full, failing or gone. */
 export const DISK_REFUSAL = 'disk is refusing writes'
@@ -15,4 +15,4 @@ export const headlineOf = (problem: string): string => problem.replace(/: .*/s, 
 
 /** The problem that a node reports as `unserved` in its reply to a ping. */
 export const reportedProblem = (unserved: string): string =>
-  headlineOf(unserved) === DISK_REFUSAL || isRestarting(unserved) ? unserved : `not all ranges are served: ${unserved}`
+  headlineOf(unserved) === DISK_REFUSAL || isWaiting(unserved) ? unserved : `not all ranges are served: ${unserved}`

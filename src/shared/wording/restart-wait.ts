@@ -1,7 +1,7 @@
 /** The wording of a ring that waits for data folders, for the logs, `status`, the window and refusals. */
 import { MAX_BITS } from '../ring/limits'
 import type { NodeRef } from '../model/types'
-import { RING_RESTARTING } from '../model/restarting'
+import { JOIN_BLOCKED, RING_RESTARTING } from '../model/restarting'
 
 /**
  * `down`: nothing listens at its address. `silent`: it may still run. `other-folder`: it runs without the folder.
@@ -66,6 +66,12 @@ export function restartText(missing: readonly MissingNode[], at: string, setup: 
   let most = Math.min(missing.length, 32)
   while (most > 1 && textWith(most).length > MAX_CHARS) most--
   return textWith(most).slice(0, MAX_CHARS)
+}
+
+/** Why a node cannot join its running ring, of which only the node at `at` answers. */
+export function blockedText(silent: readonly MissingNode[], at: string): string {
+  const remedy = `Resume, reconnect or stop ${listOf(silent, 3)}. If a machine is lost, run "torus-lab status --at ${at}"`
+  return `${JOIN_BLOCKED}: only ${at} answers. ${remedy} for advice`.slice(0, MAX_CHARS)
 }
 
 /** Says that the next restart would wait for a folder that no node of the running ring has. */

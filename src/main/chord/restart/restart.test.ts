@@ -90,6 +90,25 @@ test('a node that restarts while the others hang takes no write, at any level of
   expect(await answers(ring, 'abc')).toEqual(['first'])
 })
 
+test.each(['abc', 'acb', 'bac', 'bca', 'cab', 'cba', 'abcd', 'acbd', 'adbc'])(
+  'a node returns to a ring in which all nodes but one hang, for any time (%s)',
+  async (names) => {
+    const [, killed, ...hung] = [...names] as [string, string, ...string[]]
+    const ring = await filled([...names].sort().join(''))
+    for (const name of hung) ring.network.hang(name)
+    ring.kill(killed)
+    await ring.clock.run(10_000)
+    ring.launch(killed)
+    await ring.clock.run(120_000)
+    expect(await ring.write(killed, 'key-0', 'second')).not.toBe('done')
+    for (const name of hung) ring.network.resume(name)
+    await ring.clock.run(30_000)
+    expect(ring.at(killed).state).toBe('running')
+    expect(ring.at(killed).restart?.problem).toBeUndefined()
+    expect(await answers(ring, names, KEYS.slice(1))).toEqual(['first'])
+  }
+)
+
 test('a ring that has started refuses every level of consistency until all records are handed in', async () => {
   const ring = await filled('abc')
   await ring.stop('b')

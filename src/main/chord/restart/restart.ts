@@ -5,7 +5,7 @@
  */
 import type { Id } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
-import { absentText, type MissingNode, restartText } from '../../../shared/wording/restart-wait'
+import { absentText, blockedText, type MissingNode, restartText } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf, SilentPeer } from '../messages'
 import type { Peers } from '../peers'
@@ -67,6 +67,8 @@ export class Restart implements RestartGate {
   /** Whether the folder had never handed its records to this ring before this start. */
   readonly #wasUnknown: boolean
   #missing: readonly MissingNode[] = []
+  /** The only node of the ring that answers, while the missing nodes keep this one from joining it. */
+  #isolated: NodeRef | null = null
   /** Null until the first round of calls has ended. */
   #silent: readonly NodeRef[] | null = null
   /** The folders whose records the node has searched for deleted keys. */
@@ -86,13 +88,14 @@ export class Restart implements RestartGate {
     this.#exchange = new RosterExchange({ ...deps, ...options, keeper, standing: () => this.#standing })
   }
 
-  /** The nodes that the ring waits for, and that do not answer with their folders. */
+  /** The nodes that the ring or this node's join waits for, and that do not answer with their folders. */
   get missing(): readonly MissingNode[] {
     return this.#missing
   }
 
   /** Why the node serves no request, and what to do about it; undefined if it does, or is about to. */
   get problem(): string | undefined {
+    if (this.#isolated !== null) return blockedText(this.#missing, this.#isolated.address)
     if (!this.isClosed && this.#missing.length === 0) return undefined
     return restartText(this.#missing, this.#deps.self.address, this.#options)
   }
@@ -136,6 +139,7 @@ export class Restart implements RestartGate {
         const failed = await this.#join(found, entrances)
         if (failed === null) return true
         failure = failed
+        waits = await this.#isBlocked(contacts())
       } else if (this.#startsRing(found)) {
         this.#start(entrances)
         return false
@@ -149,13 +153,31 @@ export class Restart implements RestartGate {
     throw failure
   }
 
+  /** Whether silent nodes explain a failed join: an isolated node keeps its place, and so has none for this node. */
+  async #isBlocked(contacts: readonly NodeRef[]): Promise<boolean> {
+    const { membership, self } = this.#deps
+    const found = await membership.unlessStopped(this.#exchange.round(this.#knownWith(contacts)))
+    const [member, ...more] = found.filter(steps.isOnRing)
+    const silent = found.filter(({ node, reply }) => reply === 'silent' && node.id !== self.id)
+    const isBlocked = member !== undefined && more.length === 0 && silent.length > 0
+    this.#setMissing(
+      isBlocked ? silent.map(({ node }) => ({ node, why: 'silent' })) : [],
+      isBlocked ? member.node : null
+    )
+    return isBlocked
+  }
+
+  #knownWith(contacts: readonly NodeRef[]): NodeRef[] {
+    return [...contacts, ...this.#options.formerPeers, ...this.#keeper.others.map(({ node }) => node)]
+  }
+
   /** Calls every node that may run the ring or have a part of it, including those that the replies name. */
   async #poll(contacts: readonly NodeRef[]): Promise<Contact[]> {
     const { membership, ring } = this.#deps
     const { formerPeers, isFirst, setsReplicas } = this.#options
     const keeper = this.#keeper
     for (;;) {
-      const called = [...contacts, ...formerPeers, ...keeper.others.map(({ node }) => node)]
+      const called = this.#knownWith(contacts)
       const found = await membership.unlessStopped(this.#exchange.round(called, steps.isOnRing))
       if (found.some(steps.isOnRing)) return found
       if (keeper.others.some(({ node }) => !called.some(({ address }) => address === node.address))) continue
@@ -207,7 +229,8 @@ export class Restart implements RestartGate {
     const { membership } = this.#deps
     const keeper = this.#keeper
     const through = found.filter(steps.isOnRing).map(({ node }) => node)
-    this.#setMissing([])
+    // A blocked node would otherwise log its reason again after each attempt.
+    if (this.#isolated === null) this.#setMissing([])
     keeper.takesPart = true
     keeper.merge([])
     // Another folder must list this one before it gets records.
@@ -226,6 +249,7 @@ export class Restart implements RestartGate {
       keeper.takesPart = false
       return error
     }
+    this.#setMissing([])
     this.#onChange([])
     return null
   }
@@ -264,11 +288,12 @@ export class Restart implements RestartGate {
     this.#exchange.spreadChange()
   }
 
-  #setMissing(missing: readonly MissingNode[]): void {
+  #setMissing(missing: readonly MissingNode[], isolated: NodeRef | null = null): void {
     const distinct = [...new Map(missing.map((one) => [one.node.address, one])).values()]
     distinct.sort((a, b) => (a.node.address < b.node.address ? -1 : 1))
-    if (JSON.stringify(distinct) === JSON.stringify(this.#missing)) return
+    if (JSON.stringify([distinct, isolated]) === JSON.stringify([this.#missing, this.#isolated])) return
     this.#missing = distinct
+    this.#isolated = isolated
     this.#deps.reachabilityChanged()
     this.#options.onWait()
   }

@@ -6,7 +6,7 @@ import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
 import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { headlineOf, reportedProblem } from '../../../shared/wording/node-problems'
-import { isRestarting, RING_RESTARTING } from '../../../shared/model/restarting'
+import { isWaiting } from '../../../shared/model/restarting'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
 import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
@@ -150,7 +150,7 @@ export class NodeTarget implements Target {
   async status(): Promise<RingStatus> {
     const pong = await this.#client.ping()
     const first = await this.#client.neighbours().catch((cause: unknown) => {
-      if (isRestarting(ChordError.from(cause).message)) return ChordError.from(cause).message
+      if (isWaiting(ChordError.from(cause).message)) return ChordError.from(cause).message
       throw cause
     })
     if (typeof first === 'string') return waitingStatus({ ...pong.node, address: this.#client.address }, first)
@@ -279,10 +279,10 @@ function distinct(peers: readonly SilentPeer[]): SilentNode[] {
   return [...new Map(peers.map(({ node, notice }) => [node.id, { ...node, notice }])).values()]
 }
 
-/** A node that waits for its ring to start has no neighbours yet. */
+/** A node that waits to enter its ring has no neighbours yet. */
 function waitingStatus(node: NodeRef, unserved: string): RingStatus {
   const nodes = [{ ...node, state: 'waiting', ...UNKNOWN, unserved }]
-  return { summary: `${RING_RESTARTING} · this node waits for others`, ok: false, silent: [], absent: [], nodes }
+  return { summary: `${headlineOf(unserved)} · this node waits for others`, ok: false, silent: [], absent: [], nodes }
 }
 
 /** One node's row, its neighbours and its reply to a ping. */

@@ -7,7 +7,7 @@ import { exactLabel, widthsOfBytes } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import { DEAD_STATES, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
-import { isRestarting } from '../../../shared/model/restarting'
+import { isWaiting } from '../../../shared/model/restarting'
 import type { Neighbours } from '../../chord/messages'
 import { accountRefusal } from '../../rpc/security/account-check'
 import type { Credentials } from '../../rpc/security/credentials'
@@ -116,8 +116,8 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     this.#seeFromOutside(this.view, this.#expiry)
   }
 
-  /** The node runs again, and waits for its ring to start. */
-  #onRestarting(reason: string): void {
+  /** The node runs again, and waits for other nodes. */
+  #onWaiting(reason: string): void {
     if (this.view.state !== 'starting') return this.enter('starting', reason)
     if (this.isClosed || this.view.reason === reason) return
     this.view = { ...this.view, reason }
@@ -128,7 +128,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   silent(why: string): void {
     this.refusesPolls = isExpiry(why)
     if (this.refusesPolls) return this.#onExpired(why)
-    if (isRestarting(why)) return this.#onRestarting(why)
+    if (isWaiting(why)) return this.#onWaiting(why)
     const { state } = this.view
     if (this.isClosed || DEAD_STATES.includes(state)) return
     this.isSilent = true
@@ -196,7 +196,7 @@ export function noRingAt(address: string, cause: unknown): LabFailure {
       'conflict',
       `ring with another id width: ${address} has ids of ${widthsOfBytes(Number(width))} bits`
     )
-  if (message.startsWith('no node answers at') || isRestarting(message)) return new LabFailure('unavailable', message)
+  if (message.startsWith('no node answers at') || isWaiting(message)) return new LabFailure('unavailable', message)
   const refuses = /^(?:token |role may not |certificate |it (?:uses|does not use) TLS)/.test(message)
   if (refuses) return new LabFailure('unavailable', `node refuses: ${address}: ${message}`)
   return new LabFailure('unavailable', accountRefusal(address) ?? `no ring node answers at ${address}: ${message}`)
