@@ -170,7 +170,9 @@ test.skipIf(process.platform === 'win32').for(['resumes', 'stops'])(
     if (end === 'resumes') suspended.signal('SIGCONT')
     else await suspended.stop('SIGKILL')
     await expect.poll(() => restarted.log).toContain('has joined the ring')
-    expect(restarted.log.split(advice)).toHaveLength(2)
+    const [, waiting = '', ...repeats] = restarted.log.split(advice)
+    expect(repeats).toEqual([])
+    expect(waiting.split('has joined the ring')[0]).not.toContain('does not answer (timeout)')
     if (end === 'stops') await suspended.start()
     await ring.expectWhole()
   }

@@ -18,7 +18,7 @@ export interface MissingNode {
   readonly why: (typeof ABSENCES)[number]
 }
 
-/** What `torus-lab gone` needs to reach a node. */
+/** What a command of `torus-lab` needs to reach a node. */
 export interface RestartSetup {
   readonly bits: number
   readonly hasToken?: boolean | undefined
@@ -28,15 +28,18 @@ export interface RestartSetup {
 /** Leaves room for a key in the 1 KiB that a text may have on the wire. */
 const MAX_CHARS = 900
 
-/** How to give up the folder of the node at `address`, by way of the node at `at`. */
-function goneAdvice(address: string, at: string, { bits, hasToken, hasTls }: RestartSetup): string {
+/** How to run a command of `torus-lab` by way of the node at `at`. */
+function commandAdvice(command: string, at: string, { bits, hasToken, hasTls }: RestartSetup): string {
   const options = `${bits === MAX_BITS ? '' : ` --bits ${bits}`}${hasTls === true ? ' --tls DIR' : ''}`
   const needs = [
     ...(hasToken === true ? ["an admin's token in TORUS_LAB_RING_TOKEN"] : []),
     ...(hasTls === true ? ["an admin's certificate in DIR"] : [])
   ]
-  return `run "torus-lab gone ${address} --at ${at}${options}"${needs.length === 0 ? '' : `, with ${needs.join(' and ')}`}`
+  return `run "torus-lab ${command} --at ${at}${options}"${needs.length === 0 ? '' : `, with ${needs.join(' and ')}`}`
 }
+
+const goneAdvice = (address: string, at: string, setup: RestartSetup): string =>
+  commandAdvice(`gone ${address}`, at, setup)
 
 function listOf(missing: readonly MissingNode[], most: number): string {
   const listed = missing.slice(0, most).map(({ node }) => node.address)
@@ -69,9 +72,10 @@ export function restartText(missing: readonly MissingNode[], at: string, setup: 
 }
 
 /** Why a node cannot join its running ring, of which only the node at `at` answers. */
-export function blockedText(silent: readonly MissingNode[], at: string): string {
-  const remedy = `Resume, reconnect or stop ${listOf(silent, 3)}. If a machine is lost, run "torus-lab status --at ${at}"`
-  return `${JOIN_BLOCKED}: only ${at} answers. ${remedy} for advice`.slice(0, MAX_CHARS)
+export function blockedText(silent: readonly MissingNode[], at: string, setup: RestartSetup): string {
+  const advice = `For advice on a lost machine, ${commandAdvice('status', at, setup)}`
+  const text = `${JOIN_BLOCKED}: only ${at} answers. Resume, reconnect or stop ${listOf(silent, 3)}. ${advice}`
+  return text.slice(0, MAX_CHARS)
 }
 
 /** Says that the next restart would wait for a folder that no node of the running ring has. */

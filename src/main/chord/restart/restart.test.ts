@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { idSpace } from '../../../shared/ring/ids'
 import { TWO_RELEASES } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../errors'
 import { FolderRing } from '../test/folder-ring'
@@ -108,6 +109,25 @@ test.each(['abc', 'acb', 'bac', 'bca', 'cab', 'cba', 'abcd', 'acbd', 'adbc'])(
     expect(await answers(ring, names, KEYS.slice(1))).toEqual(['first'])
   }
 )
+
+test('a node that cannot join names the silent node, and a command that fits the ring', async () => {
+  const ring = await filled('abc', { space: idSpace(16) })
+  ring.network.hang('c')
+  ring.kill('b')
+  await ring.clock.run(10_000)
+  await ring.run('b')
+  const command = '"torus-lab status --at a --bits 16"'
+  expect(await ring.read('b', 'key-0')).toContain(`stop c. For advice on a lost machine, run ${command}`)
+})
+
+test('a hung node does not delay the next attempt to join while two nodes answer', async () => {
+  const ring = await filled('abcde')
+  ring.network.hang('c')
+  ring.kill('b')
+  ring.launch('b')
+  await ring.clock.run(3000)
+  expect(ring.at('b').isOnRing).toBe(true)
+})
 
 test('a ring that has started refuses every level of consistency until all records are handed in', async () => {
   const ring = await filled('abc')

@@ -95,7 +95,7 @@ export class Restart implements RestartGate {
 
   /** Why the node serves no request, and what to do about it; undefined if it does, or is about to. */
   get problem(): string | undefined {
-    if (this.#isolated !== null) return blockedText(this.#missing, this.#isolated.address)
+    if (this.#isolated !== null) return blockedText(this.#missing, this.#isolated.address, this.#options)
     if (!this.isClosed && this.#missing.length === 0) return undefined
     return restartText(this.#missing, this.#deps.self.address, this.#options)
   }
@@ -156,7 +156,10 @@ export class Restart implements RestartGate {
   /** Whether silent nodes explain a failed join: an isolated node keeps its place, and so has none for this node. */
   async #isBlocked(contacts: readonly NodeRef[]): Promise<boolean> {
     const { membership, self } = this.#deps
-    const found = await membership.unlessStopped(this.#exchange.round(this.#knownWith(contacts)))
+    // A second member settles the question, so the next attempt need not wait for a silent node.
+    let members = 0
+    const isSecond = (contact: Contact): boolean => steps.isOnRing(contact) && ++members > 1
+    const found = await membership.unlessStopped(this.#exchange.round(this.#knownWith(contacts), isSecond))
     const [member, ...more] = found.filter(steps.isOnRing)
     const silent = found.filter(({ node, reply }) => reply === 'silent' && node.id !== self.id)
     const isBlocked = member !== undefined && more.length === 0 && silent.length > 0
