@@ -39,10 +39,20 @@ export function columnsToBytes(columns: RpcColumns): Buffer {
   size.writeUInt32LE(head.length)
   const parts: Uint8Array[] = [size, head, padding(4 + head.length)]
   for (const name of RPC_COLUMN_NAMES) {
-    const { buffer, byteOffset, byteLength } = columns[name]
+    const column = columns[name]
+    const { buffer, byteOffset, byteLength } = column instanceof Float32Array ? bitsOf(column) : column
     parts.push(new Uint8Array(buffer, byteOffset, byteLength), padding(byteLength))
   }
   return Buffer.concat(parts)
+}
+
+const NAN_BITS = 0x7fc0_0000
+
+/** V8 gives NaN other bits once it has optimized the code that stores it, and one seed must always give the same bytes. */
+function bitsOf(times: Float32Array): Uint32Array {
+  const bits = new Uint32Array(times.slice().buffer)
+  for (let row = 0; row < times.length; row++) if (Number.isNaN(times[row])) bits[row] = NAN_BITS
+  return bits
 }
 
 /** Decodes columns. Throws if the bytes are truncated. */
