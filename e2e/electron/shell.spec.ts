@@ -162,6 +162,8 @@ together('the window keeps its smallest size, and takes others exactly', async (
 
 // This test runs last because it adds nodes.
 together('updates arrive over IPC: a state, then batches', async ({ page }) => {
+  // An earlier test reloads the page. If that subscribed after this test, its state would reach this listener too.
+  await expect(page.getByTestId('ring')).toBeVisible()
   const kinds = await page.evaluate(
     () =>
       new Promise<string[]>((resolve) => {
