@@ -33,6 +33,12 @@ export function formatVersion(version: Version): string {
   return `${version.wallMs}.${version.counter}.${version.writer}`
 }
 
+/** The inverse of `formatVersion`. */
+export function parseVersion(text: string): Version {
+  const [wallMs = '0', counter = '0', writer = ''] = text.split('.')
+  return { wallMs: Number(wallMs), counter: Number(counter), writer }
+}
+
 /** Whether a reader sees the record at `wallMs`: neither deleted nor expired. */
 export function isVisible(record: StoredRecord | undefined, wallMs: number): record is StoredRecord {
   return record !== undefined && !record.deleted && !isExpired(record, wallMs)

@@ -13,6 +13,7 @@ import { keepAsOld, backupNotice } from '../output-file'
 import { type TargetFlags, JSON_OPTION, onTarget, TARGET_OPTIONS } from '../target/open'
 import { coloured, oneLine, ProgressLine, printLine, printJson, remark } from '../terminal'
 import { compareTwo } from './snapshot-compare'
+import { accountsFor } from '../../lab/import/compare-rings'
 
 export const snapshotCommand: CommandGroup = {
   commands: {
@@ -51,7 +52,8 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
   if (file === undefined || STANDARD_OUTPUT.has(file)) process.stdout.write(text)
   else {
     // The earlier file may be the last whole backup.
-    const old = warning === undefined || (await lacksSameKeys(file, warning)) ? null : keepAsOld(file)
+    const mayReplace = warning === undefined || (lacksOnlyLostKeys(warning) && (await supersedes(text, file)))
+    const old = mayReplace ? null : keepAsOld(file)
     if (old !== null) remark(backupNotice(file, old))
     writeNamed(file, text, { isPrivate: true })
     if (flags.json === true) printJson({ file, bytes: Buffer.byteLength(text), old: old ?? undefined })
@@ -63,13 +65,14 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
 
 const readSnapshotText = (file: string): Promise<string> => readTextFile(file, MAX_SNAPSHOT_CHARS, decodeSnapshot)
 
-/** Whether `warning` is only about lost keys, and the file is a snapshot with the same warning. */
-async function lacksSameKeys(file: string, warning: string): Promise<boolean> {
-  if (!lacksOnlyLostKeys(warning)) return false
-  const earlier = await readSnapshotText(file)
-    .then((text) => read('snapshot', { text }))
-    .catch(() => null)
-  return earlier?.snapshot.warning === warning
+/** Whether the snapshot in `text` accounts for every live key of the one in `file`. False if either is unreadable. */
+async function supersedes(text: string, file: string): Promise<boolean> {
+  try {
+    const earlier = await read('snapshot', { text: await readSnapshotText(file) })
+    return accountsFor((await read('snapshot', { text })).snapshot, earlier.snapshot)
+  } catch {
+    return false
+  }
 }
 
 async function checkSnapshot(flags: { json?: boolean }, file: string): Promise<number> {

@@ -1,5 +1,5 @@
 /** `snapshot export` warns if the snapshot lacks keys. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -104,7 +104,7 @@ test('the warning counts each key of three crashed nodes once, and ends when the
   expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
 })
 
-test('repeated exports of a ring with lost keys keep the earlier file only if the warning has changed', async () => {
+test('repeated exports of a ring with lost keys keep the earlier file only if it has other keys', async () => {
   const lab = await filledLab(undefined)
   const filesAfterExport = async (...flags: string[]): Promise<string[]> => {
     await ran('snapshot', 'export', file, ...flags)
@@ -116,6 +116,34 @@ test('repeated exports of a ring with lost keys keep the earlier file only if th
     expect(await filesAfterExport(...flags)).toEqual(['ring.json', 'ring.json.old'])
   await crash(lab, NODES.slice(3))
   expect(await filesAfterExport()).toEqual(['ring.json', 'ring.json.2.old', 'ring.json.old'])
+})
+
+test('an export keeps the only copy of a key, although both files lack as many keys', async () => {
+  const lab = await servedLab(undefined, 1)
+  for (const id of NODES) await ok(lab, 'node.add', { id })
+  await settled(lab, NODES.length)
+  const put = (key: string) => ran('put', key, 'ripe')
+  const loseAndExport = async (key: string, nodesLeft: number): Promise<string> => {
+    const { keys } = await ok(lab, 'snapshot.export', {})
+    await crash(lab, keys.find((record) => record.key === key)!.holders)
+    await settled(lab, nodesLeft)
+    return (await ran('snapshot', 'export', file)).err
+  }
+  const keysIn = (path: string) => (JSON.parse(readFileSync(path, 'utf8')) as Snapshot).keys.map(({ key }) => key)
+  await put('apple')
+  await put('plum')
+  const warning = 'warning: snapshot lacks 1 key that no running node holds\n'
+  expect(await loseAndExport('apple', 4)).toBe(warning)
+  await put('apple')
+  expect(await loseAndExport('plum', 3)).toBe(`Kept the existing ${file} as ring.json.old.\n${warning}`)
+  expect([keysIn(file), keysIn(`${file}.old`)]).toEqual([['apple'], ['plum']])
+})
+
+test('an export with lost keys keeps an earlier file that is not a snapshot', async () => {
+  await crash(await filledLab(undefined), ADJACENT)
+  writeFileSync(file, '{"format": "torus-lab-snap')
+  await ran('snapshot', 'export', file)
+  expect(readFileSync(`${file}.old`, 'utf8')).toBe('{"format": "torus-lab-snap')
 })
 
 test('repeated exports with another warning keep every earlier file', async () => {

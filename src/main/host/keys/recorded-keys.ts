@@ -6,6 +6,7 @@ import type { StoredRecord } from '../../chord/messages'
 import { type HeldKey, KeyHistory } from './key-history'
 import { notKnown, PastKeys } from './past-keys'
 import { Write } from './write'
+import { parseVersion } from '../../chord/records/records'
 
 /** The keys of a recording, in consecutive parts that are separated by gaps in the history. */
 export class RecordedKeys {
@@ -107,12 +108,11 @@ async function writesOf(texts: readonly SpanRecord[]): Promise<Write[]> {
 }
 
 function storedOf({ key, id, encoding, value, version, expiresAt, deleted }: SpanRecord): StoredRecord {
-  const [wallMs = '0', counter = '0', writer = ''] = version.split('.')
   return {
     key,
     keyId: id,
     value: Buffer.from(value, encoding),
-    version: { wallMs: Number(wallMs), counter: Number(counter), writer },
+    version: parseVersion(version),
     expiresAtMs: expiresAt ?? 0,
     deleted,
     operation: '',

@@ -6,6 +6,7 @@ import type { LabSettings, LabState } from '../../../shared/model/types'
 import type { ForkFault } from './faults'
 import { type ForkSetup, runFrom } from './fork-run'
 import type { ForkSwitch } from './real-run'
+import { parseVersion } from '../../chord/records/records'
 
 /** A key as the fork's thread receives it, without its value. */
 export interface ForkKey {
@@ -56,13 +57,11 @@ type ForkRecord = ForkSetup['records'][number]
 
 /** The value is zeros of the original length, because nothing reads its content. */
 function recordOf({ key, id, size, version, expiresAtMs, deleted, holders }: ForkKey): ForkRecord {
-  const [wallMs = '0', counter = '0', writer = ''] = version.split('.')
-  const stamp = { wallMs: Number(wallMs), counter: Number(counter), writer }
   const record = {
     key,
     keyId: id,
     value: new Uint8Array(size),
-    version: stamp,
+    version: parseVersion(version),
     expiresAtMs,
     deleted,
     operation: '',

@@ -1,7 +1,8 @@
 /** Compares two rings, each at one moment. Pure. */
-import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import { isLiveRecord, type Snapshot, type SnapshotRecord } from '../../../shared/formats/snapshot'
 import { LIVE_STATES, type NodeState } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
+import { compareVersions, parseVersion } from '../../chord/records/records'
 
 export interface ComparedRing {
   nodes: readonly { id: Id; state: NodeState }[]
@@ -73,4 +74,15 @@ function compareKeys(a: Map<string, SnapshotRecord>, b: Map<string, SnapshotReco
     }
   }
   return keys
+}
+
+/** Whether each live key of `earlier` has expired by the time of `later`, or has a value or tombstone there that is no older. */
+export function accountsFor(later: Pick<Snapshot, 'keys' | 'exportedAt'>, earlier: Pick<Snapshot, 'keys'>): boolean {
+  const atMs = Date.parse(later.exportedAt)
+  const versions = new Map(later.keys.map(({ key, version }) => [key, version]))
+  return earlier.keys.every((record) => {
+    if (!isLiveRecord(record, atMs)) return true
+    const version = versions.get(record.key)
+    return version !== undefined && compareVersions(parseVersion(version), parseVersion(record.version)) >= 0
+  })
 }
