@@ -41,6 +41,12 @@ export const NO_ROSTER: Standing = {
   silent: []
 }
 
+/** The shortest pause between two rounds of calls. */
+export const POLL_MS = 200
+
+/** The pause after a round of calls. It grows with the ring, in which every node calls every other. */
+export const pollMs = (calls: number): number => POLL_MS + 10 * calls
+
 /** Outranks every revision that the folder's node may have reached without telling this one. */
 const GONE_REVISIONS = 1_000_000
 

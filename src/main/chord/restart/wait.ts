@@ -1,0 +1,73 @@
+/** What a node waits for, and how it explains that to its operator. */
+import type { NodeRef } from '../../../shared/model/types'
+import { absentText, blockedText, type MissingNode, restartText } from '../../../shared/wording/restart-wait'
+import type { SilentPeer } from '../messages'
+import type { Ring } from '../ring/ring'
+import type { RestartOptions } from './ports'
+import type { RosterKeeper } from './roster-keeper'
+
+/** Why the missing nodes matter. */
+export type WaitReason =
+  /** The ring needs their folders. */
+  | { readonly kind: 'restart' }
+  /** They are silent, so `member`, the only node of the ring that answers, has no place for this one. */
+  | { readonly kind: 'isolated'; readonly member: NodeRef }
+
+const RESTART: WaitReason = { kind: 'restart' }
+
+export interface WaitDeps {
+  readonly self: NodeRef
+  readonly ring: Ring
+  readonly keeper: RosterKeeper
+  readonly options: RestartOptions
+  reachabilityChanged(): void
+}
+
+export class Wait {
+  /** Whether the node's ring may lack records, so that the node must serve no request. */
+  isClosed: boolean
+  /** The nodes that the ring or this node's join waits for, and that do not answer with their folders. */
+  missing: readonly MissingNode[] = []
+  reason = RESTART
+  readonly #deps: WaitDeps
+
+  constructor(deps: WaitDeps) {
+    this.#deps = deps
+    this.isClosed = deps.keeper.roster.awaited.length > 0
+  }
+
+  /** Why the node serves no request, and what to do about it; undefined if it does, or is about to. */
+  get problem(): string | undefined {
+    const { self, options } = this.#deps
+    const { missing, reason } = this
+    if (reason.kind === 'isolated') return blockedText(missing, reason.member.address, options)
+    if (!this.isClosed && missing.length === 0) return undefined
+    return restartText(missing, self.address, options)
+  }
+
+  /** The holders in this node's range. No node of the ring has their folders, so the next restart would wait for them. */
+  get absent(): SilentPeer[] {
+    const { ring, self, keeper, options } = this.#deps
+    if (!ring.isOnRing || this.isClosed) return []
+    const absent = keeper.others.filter(({ node }) => ring.owns(node.id))
+    return absent.map(({ node }) => ({ node, notice: absentText(node, self.address, options) }))
+  }
+
+  /** Closes or opens the ring at this node. */
+  onRosterChange(): void {
+    const wasClosed = this.isClosed
+    this.isClosed = this.#deps.keeper.roster.awaited.length > 0
+    if (wasClosed !== this.isClosed) this.#deps.reachabilityChanged()
+  }
+
+  /** Reports the wait if it has changed. */
+  setMissing(missing: readonly MissingNode[], reason = RESTART): void {
+    const distinct = [...new Map(missing.map((one) => [one.node.address, one])).values()]
+    distinct.sort((a, b) => (a.node.address < b.node.address ? -1 : 1))
+    if (JSON.stringify([distinct, reason]) === JSON.stringify([this.missing, this.reason])) return
+    this.missing = distinct
+    this.reason = reason
+    this.#deps.reachabilityChanged()
+    this.#deps.options.onWait()
+  }
+}
