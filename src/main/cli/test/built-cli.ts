@@ -1,14 +1,27 @@
 /** Builds the command line, for tests that need a separate process. */
-import { mkdtemp } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { cp, mkdtemp, rename } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { build } from 'vite'
+import { sourceDigest } from '../../../../scripts/lib/build.mjs'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 
-/** Builds it into a new folder, which the caller removes; the program is `cli.cjs` in it. */
+/** Returns a new folder with `cli.cjs` and the entries of its threads, which the caller removes. */
 export async function buildCli(): Promise<string> {
-  const outDir = await mkdtemp(join(ROOT, 'node_modules', '.cli-test-'))
+  // The files of a run share its temporary folder. The digest keeps a run in watch mode current.
+  const shared = join(tmpdir(), `cli-${sourceDigest()}`)
+  if (!existsSync(shared)) await buildInto(shared)
+  // Inside the project, the bundle finds its dependencies and the .proto files as the shipped one does.
+  const own = await mkdtemp(join(ROOT, 'node_modules', '.cli-test-'))
+  await cp(shared, own, { recursive: true })
+  return own
+}
+
+async function buildInto(folder: string): Promise<void> {
+  const outDir = await mkdtemp(`${folder}-`)
+  const { build } = await import('vite')
   await build({
     root: ROOT,
     configFile: false,
@@ -29,5 +42,8 @@ export async function buildCli(): Promise<string> {
       }
     }
   })
-  return outDir
+  await rename(outDir, folder).catch((cause: unknown) => {
+    // Another file may have finished the same build first.
+    if (!existsSync(folder)) throw cause
+  })
 }

@@ -1,33 +1,19 @@
 /** Reading in a thread of its own, from a bundle like the one that ships. */
-import { mkdtemp, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { build } from 'vite'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { buildCli } from '../../cli/test/built-cli'
 import { InlineHost } from '../../host/inline-host'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
 import { ok, PROTO_DIR, refusal } from './testing'
 import { type TextReader, threadedReader } from '../import/reader'
 
-const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 let outDir: string
 let entry: string
 
 beforeAll(async () => {
-  outDir = await mkdtemp(join(ROOT, 'node_modules', '.reader-test-'))
-  await build({
-    root: ROOT,
-    configFile: false,
-    logLevel: 'error',
-    build: {
-      ssr: 'src/main/lab/import/worker.ts',
-      outDir,
-      target: 'node26',
-      minify: false,
-      rollupOptions: { output: { format: 'cjs', entryFileNames: 'reader.cjs' } }
-    }
-  })
+  outDir = await buildCli()
   entry = join(outDir, 'reader.cjs')
 })
 afterAll(() => rm(outDir, { recursive: true, force: true }))

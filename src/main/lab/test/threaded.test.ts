@@ -1,9 +1,8 @@
 /** The lab over a host in a thread of its own, from a bundle like the one that ships. */
-import { mkdtemp, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { buildCli } from '../../cli/test/built-cli'
 import { threadedHost, WorkerHost } from '../../cluster/thread/worker-host'
 import { checkOpenFiles } from '../../host/data/open-files'
 import { labStart, labTime } from '../../host/time/lab-time'
@@ -13,27 +12,13 @@ import { Lab } from '../lab'
 import { keysSettled, Listener, ok, PROTO_DIR, refusal, settled } from './testing'
 import { REAL_TIME } from '../../util/timers'
 
-const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const WITHIN = { interval: 20 }
 let outDir: string
 let hostEntry: string
 let lab: Lab | undefined
 
 beforeAll(async () => {
-  // Inside the project, so that the bundle finds its dependencies and the .proto files as the shipped one does.
-  outDir = await mkdtemp(join(ROOT, 'node_modules', '.host-test-'))
-  await build({
-    root: ROOT,
-    configFile: false,
-    logLevel: 'error',
-    build: {
-      ssr: 'src/main/cluster/thread/worker.ts',
-      outDir,
-      target: 'node26',
-      minify: false,
-      rollupOptions: { output: { format: 'cjs', entryFileNames: 'host.cjs' } }
-    }
-  })
+  outDir = await buildCli()
   hostEntry = join(outDir, 'host.cjs')
 })
 afterEach(() => lab?.close())
