@@ -2,7 +2,7 @@
  * The ring stores what the user typed, for each pair of these: what came before, and how the user opens the form,
  * reaches the value, sets a TTL and sends it. No step calls `fill()` or `focus()`, which hide faults of the caret.
  */
-import { coveringSubset } from '../harness/covering-subset'
+import { coveringSubset, pairsOf } from '../../src/main/util/test/covering-subset'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { controlsOf, expiring, readContents } from '../window/put-form'
@@ -126,9 +126,6 @@ const CASES = Object.keys(BEFORE)
     // put-form.spec.ts covers the expiry that such a form starts from.
   )
   .filter(({ before, open }) => before !== 'a stored put' || open !== 'the key’s Put…')
-
-const pairsOf = (one: object): string[] =>
-  Object.entries(one).flatMap((a, i, all) => all.slice(i + 1).map((b) => [...a, ...b].join()))
 
 for (const { before, open, reach, ttl, send } of coveringSubset(CASES, pairsOf))
   test(`after ${before}: open by ${open}, reach the value by ${reach}, set ${ttl}, send by ${send}`, async ({

@@ -1,5 +1,5 @@
 /** The restart cases of docs/run/ring-identity.md, and a pairwise subset of them. */
-import { coveringSubset } from '../harness/covering-subset'
+import { coveringSubset } from '../../src/main/util/test/covering-subset'
 import { FOLDERS, type Restart } from './table'
 
 /** One ring, and what happens to its nodes. */

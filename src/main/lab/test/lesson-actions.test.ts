@@ -1,4 +1,4 @@
-/** A student acts on the ring by hand during a lesson. lesson-actions-all.test.ts plays every case. */
+/** A student acts on the ring by hand during a lesson. lesson-actions-all.test.ts plays more cases. */
 import { expect, it, onTestFinished } from 'vitest'
 import { COMMANDS } from '../../../shared/api/contract'
 import { effectOf } from '../../../shared/api/commands'
