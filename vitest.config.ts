@@ -59,7 +59,6 @@ const QUICK_ISOLATED = [
 const FULL = [
   'e2e/install/install.test.ts',
   'e2e/restarts/{three-nodes,five-nodes,search}.test.ts',
-  'e2e/compose/compose.test.ts',
   'e2e/lost-machines/*.test.ts',
   'src/main/cli/test/machines.isolated.test.ts',
   'src/main/lab/test/failover/all-pairs.test.ts',
@@ -67,6 +66,12 @@ const FULL = [
   'src/main/lab/test/memory-limits.isolated.test.ts',
   'src/main/lab/test/scenarios.test.ts'
 ]
+
+/** The platform `compose` of `npm run platforms`. */
+const COMPOSE = ['e2e/compose/compose.test.ts']
+
+/** These run no test without a variable that `npm run nightly` sets. */
+const NIGHTLY = ['e2e/programs/tutorial/mutants.test.ts', 'src/main/host/test/torus-churn.isolated.test.ts']
 
 /** What takes longest. Begun last, as small files are, it would keep one processor busy and leave the others idle. */
 const LONG = [
@@ -140,7 +145,7 @@ export default defineConfig({
     hookTimeout: 180_000,
     expect: { poll: { timeout: TEST_DEADLINE_MS } },
     sequence,
-    // `npm test` runs `pure` and `ring`, and `.ci/run` all but `full`.
+    // scripts/lib/tiers.ts assigns the projects to tiers.
     projects: [
       { extends: true, test: { name: 'pure', include: PURE, exclude: [...ISOLATED, ...HEAVY], ...together } },
       { extends: true, test: { name: 'searches', include: SEARCHES, exclude: ISOLATED, ...together } },
@@ -160,11 +165,21 @@ export default defineConfig({
         test: {
           name: 'programs',
           include: [...ISOLATED, '{src/preload,src/main/programs,scripts,e2e}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', ...QUICK_ISOLATED, ...NARRATION_AND_GRADER, ...FULL, API_TESTS],
+          exclude: [
+            '**/node_modules/**',
+            ...QUICK_ISOLATED,
+            ...NARRATION_AND_GRADER,
+            ...FULL,
+            ...COMPOSE,
+            ...NIGHTLY,
+            API_TESTS
+          ],
           ...apart
         }
       },
-      { extends: true, test: { name: 'full', include: FULL, ...apart } }
+      { extends: true, test: { name: 'full', include: FULL, ...apart } },
+      { extends: true, test: { name: 'compose', include: COMPOSE, ...apart } },
+      { extends: true, test: { name: 'nightly', include: NIGHTLY, ...apart } }
     ]
   }
 })

@@ -6,14 +6,13 @@ import { join } from 'node:path'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { inRoot, print, run, runScript, runTool } from './lib/project.mjs'
-
-const PROJECTS = ['pure', 'searches', 'ring', 'rings', 'programs']
+import { TIERS } from './lib/tiers.ts'
 
 /** Runs the tests, and returns whether they passed. Their child processes and threads write into `dumps`. */
 async function runTests(dumps, more) {
   // V8 counts less precisely in functions that come from the compile cache.
   const env = { ...process.env, TORUS_LAB_COVERAGE: dumps, NODE_DISABLE_COMPILE_CACHE: '1' }
-  const args = ['run', '--coverage', ...PROJECTS.map((name) => `--project=${name}`), ...more]
+  const args = ['run', '--coverage', ...TIERS.ci.projects.map((name) => `--project=${name}`), ...more]
   const unit = await runTool('vitest/vitest.mjs', args, { env })
   if (more.length > 0) return unit.code === 0
   const desktop = await run(process.execPath, [inRoot('scripts/test.mjs'), '--only', 'electron'], {

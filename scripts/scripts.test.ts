@@ -8,8 +8,16 @@ import { missingOptionals, unpinnedActions, withoutIntegrity } from './lib/lock.
 import { makeWhole } from './lib/make-whole.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { run } from './lib/project.mjs'
-import { playwrightResults, searchFailure, unhandledResults, vitestResults } from './lib/results.mjs'
+import {
+  playwrightResults,
+  searchFailure,
+  skippedSuite,
+  summaryOf,
+  unhandledResults,
+  vitestResults
+} from './lib/results.mjs'
 import { setUpElectron } from './lib/setup.mjs'
+import { REQUIRED_SUITES } from './lib/tiers'
 
 const lock = {
   '': { version: '1.0.0' },
@@ -113,14 +121,19 @@ describe('test results', () => {
       failureMessages: ['AssertionError: \u001B[31mtoo late\u001B[39m\n    at x.ts:1']
     }
     const testResults = [
-      { name: resolve('src/ring.test.ts'), status: 'failed', assertionResults: [{ status: 'passed' }, failed] },
-      { name: resolve('src/broken.test.ts'), status: 'failed', message: 'no such module', assertionResults: [] }
+      { name: resolve('src/ring.test.ts'), status: 'failed', assertionResults: [{ status: 'todo' }, failed] },
+      { name: resolve('src/broken.test.ts'), status: 'failed', message: 'no such module', assertionResults: [] },
+      { name: resolve('src/root.test.ts'), status: 'passed', assertionResults: [{ status: 'skipped' }] }
     ]
     const vitest = { numPassedTests: 3, numPendingTests: 1, numTodoTests: 1, testResults }
     expect(vitestResults(report(JSON.stringify(vitest)))).toEqual({
       passed: 3,
       failed: ['src/ring.test.ts > a ring heals: AssertionError: too late', 'src/broken.test.ts: no such module'],
-      skipped: 2
+      skipped: 2,
+      skips: [
+        { what: 'src/ring.test.ts, 1 of 2 tests', isWhole: false },
+        { what: 'src/root.test.ts, 1 of 1 tests', isWhole: true }
+      ]
     })
     const spec = (title: string, status: string) => ({
       file: 'app.spec.ts',
@@ -129,16 +142,43 @@ describe('test results', () => {
     })
     const playwright = {
       config: { rootDir: resolve('e2e') },
-      suites: [{ specs: [spec('opens', 'flaky')], suites: [{ specs: [spec('closes', 'unexpected')] }] }],
+      suites: [
+        {
+          specs: [spec('opens', 'flaky'), spec('saves', 'skipped')],
+          suites: [{ specs: [spec('closes', 'unexpected')] }]
+        }
+      ],
       errors: [{ message: 'Error: no such fixture' }],
       stats: { expected: 4, flaky: 1, unexpected: 1, skipped: 3 }
     }
     expect(playwrightResults(report(JSON.stringify(playwright)))).toEqual({
       passed: 5,
       failed: ['end-to-end tests: Error: no such fixture', 'e2e/app.spec.ts > closes: Error: last'],
-      skipped: 3
+      skipped: 3,
+      skips: [{ what: 'e2e/app.spec.ts, 1 of 3 tests', isWhole: false }]
     })
   })
+
+  it.each([
+    ['wine', skippedSuite('no wine'), true],
+    ['unit', { ...skippedSuite(''), skips: [{ what: 'a.test.ts, 1 of 2 tests', isWhole: false }] }, true],
+    ['unit', skippedSuite('a.test.ts, 2 of 2 tests'), false],
+    ['firefox', skippedSuite('no Firefox'), false]
+  ])(
+    'name a skip in the suite %s, and fail a release unless a platform or a single test skips',
+    (suite, results, passes) => {
+      const skip = `${suite}: ${results.skips[0]?.what}`
+      expect(summaryOf({ [suite]: results }, REQUIRED_SUITES)).toEqual({
+        lines: [
+          `skipped: ${skip}`,
+          ...(passes ? [] : [`failed: may not be skipped: ${skip}`]),
+          `0 passed, ${passes ? 0 : 1} failed, 1 skipped`
+        ],
+        hasPassed: passes
+      })
+      expect(summaryOf({ [suite]: results }).hasPassed).toBe(true)
+    }
+  )
 
   it('name an exception that was thrown outside of a test, with its file and its origin', () => {
     const unhandled = report('')

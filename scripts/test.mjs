@@ -1,13 +1,12 @@
 // npm test: the quick tier, with the pure unit tests, one real ring and the desktop app's main workflow.
 // `--ci` runs nearly all unit tests and a journey through each feature, as `.ci/run` does.
-// `--all` runs the full tier.
+// `--all` runs the full tier: the checks and all that CI runs, and the rest that a release needs.
 // `--only NAME` runs one whole suite, or a group of them: see GROUPS.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { binaryIn, windowEnvironment } from '../src/main/cli/launch/electron.mjs'
 import { buildVirtualLab, ensureBuilt } from './lib/build.mjs'
-import { CI_TESTS, systemTests } from './lib/electron-node.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
@@ -18,7 +17,9 @@ import {
   noResults,
   playwrightResults,
   searchFailure,
+  skippedSuite,
   slowestFiles,
+  summaryOf,
   unhandledResults,
   vitestResults
 } from './lib/results.mjs'
@@ -33,36 +34,19 @@ import {
 } from './lib/setup.mjs'
 
 requireNode()
+// An old Node cannot load TypeScript, and must get the message above.
+const { REQUIRED_SUITES, TIERS } = await import('./lib/tiers.ts')
 
 const REPORTS = inRoot('test-results')
 const INSTALLED_ELECTRON = inRoot('node_modules/electron/dist')
-const ALL = ['unit', 'electron-node', 'simulator', 'browser', 'firefox', 'electron', 'packaged']
-const FULL = [...ALL, ...Object.keys(PLATFORMS)]
 const GROUPS = {
-  ...Object.fromEntries(FULL.map((suite) => [suite, [suite]])),
+  ...Object.fromEntries(TIERS.full.suites.map((suite) => [suite, [suite]])),
   web: ['web'],
   platforms: Object.keys(PLATFORMS),
   e2e: ['browser', 'firefox', 'electron', 'packaged']
 }
-/** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
-const PARTS = {
-  first: {
-    suites: ['unit', 'electron', 'browser'],
-    projects: ['pure', 'ring'],
-    tag: ['--grep=@first']
-  },
-  ci: {
-    suites: ALL.filter((suite) => suite !== 'firefox'),
-    projects: ['pure', 'searches', 'ring', 'rings', 'programs'],
-    tag: ['--grep=@first|@ci'],
-    seeds: 25,
-    onElectronNode: CI_TESTS,
-    withoutDeb: true
-  },
-  all: { suites: FULL, projects: [], tag: [] }
-}
-/** In CI, a missing tool fails a suite instead of skipping it. */
-const isCi = Boolean(process.env.CI)
+/** In CI, a missing tool fails a suite instead of skipping it, and the tests set up their slower tools. */
+const isCi = () => Boolean(process.env.CI)
 /** A build in this process sets it to `production`, with which a test's `npm ci` would omit the development packages. */
 const { NODE_ENV } = process.env
 
@@ -78,17 +62,29 @@ async function vitest(suite, node, more, env = process.env) {
   return settled(addResults(vitestResults(report), unhandledResults(unhandled)), code)
 }
 
-async function unitSuite({ projects }, more) {
-  // An empty list means all projects.
-  if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpTools(UNIT_TEST_TOOLS)
-  return vitest('unit', process.execPath, [...projects.map((name) => `--project=${name}`), ...more])
+/** Installs the programs that some tests of a suite need. Those tests skip without them, which counts as a skip. */
+async function withTools(tools, runSuite) {
+  const missing = await setUpTools(tools)
+  const results = await runSuite()
+  return missing.length === 0 ? results : addResults(results, skippedSuite(`the tests that need ${missing.join(', ')}`))
+}
+
+async function checksSuite() {
+  const { code } = await run(process.execPath, [inRoot('scripts/check.mjs'), '--no-tests'])
+  return code === 0 ? { ...noResults(), passed: 1 } : { ...noResults(), failed: ['npm run check'] }
+}
+
+function unitSuite({ projects }, more) {
+  return withTools(isCi() && projects.includes('programs') ? UNIT_TEST_TOOLS : {}, () =>
+    vitest('unit', process.execPath, [...projects.map((name) => `--project=${name}`), ...more])
+  )
 }
 
 /** Runs unit tests with Electron as their Node. Files among the arguments replace the selection. */
-async function electronNodeSuite({ onElectronNode = systemTests() }, more) {
+async function electronNodeSuite({ onElectronNode }, more) {
   const { folder, missing } = await setUpElectron()
   if (missing !== undefined) return withoutTools('electron-node', missing)
-  if (isCi) await setUpTools(UNIT_TEST_TOOLS)
+  if (isCi()) await setUpTools(UNIT_TEST_TOOLS)
   const electron = binaryIn(resolve(folder ?? INSTALLED_ELECTRON))
   const files = more.some((arg) => !arg.startsWith('-')) ? [] : onElectronNode
   return vitest('electron-node', electron, [...files, ...more], { ...process.env, ELECTRON_RUN_AS_NODE: '1' })
@@ -98,9 +94,10 @@ async function electronNodeSuite({ onElectronNode = systemTests() }, more) {
  * Each simulator search, with one replica or several, counts as one test; `npm run nightly` runs more seeds. A search
  * uses one CPU, so they run in parallel.
  */
-async function simulatorSuite({ seeds = 100 }, more) {
+async function simulatorSuite(_part, more) {
+  const seeds = process.env.TORUS_LAB_CASES === 'all' ? 100 : 25
   // CI must run every seed, however slow its machine is. Elsewhere the time limit keeps the suite short.
-  const limits = isCi ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
+  const limits = isCi() ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
   const searches = [
     ['--clients', 'drawn'],
     ...['2', '3', 'drawn'].map((replicas, i) => [
@@ -144,8 +141,8 @@ function settled(results, code) {
 
 /** A suite whose tools are missing: skipped with the reason, or in CI failed. */
 function withoutTools(suite, reason) {
-  print(`The ${suite} suite ${isCi ? 'failed' : 'was skipped'}: ${reason}.`)
-  return isCi ? { ...noResults(), failed: [`${suite} suite: ${reason}`] } : { ...noResults(), skipped: 1 }
+  print(`The ${suite} suite ${isCi() ? 'failed' : 'was skipped'}: ${reason}.`)
+  return isCi() ? { ...noResults(), failed: [`${suite} suite: ${reason}`] } : skippedSuite(reason)
 }
 
 /** Builds the HTML file. A failure counts as a failed test, so that the other suites still run. */
@@ -169,13 +166,15 @@ async function inChromium(projects, part, more) {
 
 /** A platform whose programs are missing is skipped, in CI too. */
 async function onPlatform(name, part, more) {
-  const display = await setUpDisplay()
+  const display = name === 'compose' ? {} : await setUpDisplay()
   const electron = name === 'wayland' ? await setUpElectron() : {}
   const missing = (await missingFor(name)) ?? display.missing ?? electron.missing
   if (missing !== undefined) {
     print(`The ${name} suite was skipped: ${missing}.`)
-    return { ...noResults(), skipped: 1 }
+    return skippedSuite(missing)
   }
+  if (name === 'compose')
+    return vitest(name, process.execPath, ['--project=compose', ...more], { ...process.env, TORUS_LAB_COMPOSE: '1' })
   const built = name === 'webkit' ? await buildPage() : noResults()
   const env = electron.folder ? { ELECTRON_OVERRIDE_DIST_PATH: electron.folder } : {}
   return addResults(built, await playwright([name], { wrap: display.wrap, env }, part, more))
@@ -183,6 +182,7 @@ async function onPlatform(name, part, more) {
 
 const SUITES = {
   ...Object.fromEntries(Object.keys(PLATFORMS).map((name) => [name, (part, more) => onPlatform(name, part, more)])),
+  checks: checksSuite,
   unit: unitSuite,
   'electron-node': electronNodeSuite,
   simulator: simulatorSuite,
@@ -203,8 +203,9 @@ const SUITES = {
     // The test of sharing opens the link in a browser.
     const { path } = await setUpChromium()
     if (path !== undefined) env.CHROMIUM_PATH = path
-    if (part.tag.length === 0) await setUpTools(DIALOG_TOOLS)
-    return playwright(['electron'], { wrap: display.wrap, env }, part, more)
+    return withTools(part.tag.length === 0 ? DIALOG_TOOLS : {}, () =>
+      playwright(['electron'], { wrap: display.wrap, env }, part, more)
+    )
   },
   async packaged(part, more) {
     const electron = await setUpElectron()
@@ -231,37 +232,40 @@ function readArgs() {
   const { values, positionals } = parseOnce({ options, allowPositionals: true })
   const given = Object.keys(options).filter((name) => name in values)
   if (given.length > 1) throw new Error(`these options exclude each other: --${given.join(', --')}`)
-  if (values.only === undefined) return { part: PARTS[given[0] ?? 'first'], more: positionals }
+  const tier = values.all ? TIERS.full : values.ci ? TIERS.ci : TIERS.quick
+  if (values.only === undefined) return { part: tier, more: positionals }
   const suites = GROUPS[values.only]
   if (suites === undefined) throw new Error(`unknown suite: ${values.only} (one of ${Object.keys(GROUPS).join(', ')})`)
-  return { part: { ...PARTS.all, suites }, more: positionals }
+  return { part: { ...TIERS.full, suites }, more: positionals }
 }
 
 async function main() {
   const { part, more } = readArgs()
+  // The full tier replaces `.ci/run`, so it runs in the same environment.
+  if (part === TIERS.full) Object.assign(process.env, { CI: 'true', ELECTRON_RUN_AS_NODE: '1' })
   requireUsablePath()
   await ensureInstalled()
   await ensureBuilt()
   rmSync(REPORTS, { recursive: true, force: true })
   mkdirSync(REPORTS, { recursive: true })
-  let sum = noResults()
+  const bySuite = {}
   for (const name of part.suites) {
     print(`\n== ${name} ==`)
     const startedMs = performance.now()
     const results = await SUITES[name](part, more)
     const took = ((performance.now() - startedMs) / 1000).toFixed(0)
     print(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
-    sum = addResults(sum, results)
+    bySuite[name] = results
     // The browser's quick tests repeat the desktop app's workflow, so outside CI they only stand in for it.
-    if (part === PARTS.first && name === 'electron' && results.skipped === 0 && !isCi) break
+    if (part === TIERS.quick && name === 'electron' && results.skipped === 0 && !isCi()) break
   }
-  if (part === PARTS.first)
+  if (part === TIERS.quick)
     print('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
-  if (part === PARTS.first) print('`npm test -- --ci` runs the tests of CI, and `npm run test:full` all tests.')
-  print('')
-  for (const test of sum.failed) print(`failed: ${test}`)
-  print(`${sum.passed} passed, ${sum.failed.length} failed, ${sum.skipped} skipped`)
-  return sum.failed.length === 0 ? 0 : 1
+  if (part === TIERS.quick)
+    print('`npm test -- --ci` runs the tests of CI, and `npm run test:full` those of a release.')
+  const { lines, hasPassed } = summaryOf(bySuite, part === TIERS.full ? REQUIRED_SUITES : [])
+  print(`\n${lines.join('\n')}`)
+  return hasPassed ? 0 : 1
 }
 
 const removeFolder = ownFolder()

@@ -5,6 +5,8 @@ import { posix, relative, resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { createVitest } from 'vitest/node'
 import { parse } from 'yaml'
+import { searchesByArea } from './lib/nightly-searches'
+import { REQUIRED_SUITES } from './lib/tiers'
 
 interface Job {
   'runs-on': string
@@ -18,9 +20,13 @@ const read = (path: string): string => readFileSync(resolve(ROOT, path), 'utf8')
 const { jobs } = parse(read('.github/workflows/build.yml')) as { jobs: Record<string, Job> }
 
 test('the installers wait for every suite', () => {
-  const suites = /^const ALL = \[(.*)\]$/m.exec(read('scripts/test.mjs'))?.[1]?.match(/[\w-]+/g)
-  expect(jobs['suite']?.strategy?.matrix.include?.map(({ suite }) => suite)).toEqual(suites)
+  expect(jobs['suite']?.strategy?.matrix.include?.map(({ suite }) => suite)).toEqual(REQUIRED_SUITES)
   expect(jobs['installers']?.needs).toEqual(Object.keys(jobs).filter((job) => !['installers', 'release'].includes(job)))
+})
+
+test('the nightly workflow searches every area', () => {
+  const { searches } = parse(read('.github/workflows/nightly.yml')).jobs
+  expect(searches.strategy.matrix.area).toEqual(Object.keys(searchesByArea('1')))
 })
 
 test("macOS and Windows run the README's two commands", () => {
@@ -51,14 +57,6 @@ test('a test that runs outside Linux uses POSIX features only behind a check of 
   expect(files).toContain('e2e/harness/process.ts')
   const usesPosix = /kill\('SIG(?!KILL)|mkfifo|chmodSync\(|'\/(proc|dev)\b|\('((ba)?sh|python3|npm)'|127\.0\.0\.[2-9]/
   expect(files.filter((file) => usesPosix.test(read(file)) && !read(file).includes('process.platform'))).toEqual([])
-})
-
-test('every test file belongs to a project', async () => {
-  const vitest = await createVitest('test', { root: ROOT, watch: false })
-  const included = (await vitest.globTestSpecifications()).map(({ moduleId }) => relative(ROOT, moduleId))
-  await vitest.close()
-  const files = execFileSync('git', ['ls-files', '*.test.ts', '*.test.tsx'], { cwd: ROOT, encoding: 'utf8' })
-  expect(included).toEqual(expect.arrayContaining(files.trim().split('\n')))
 })
 
 // Timers of closed sockets outlive their test. One that fires under a false clock can disable timeouts in later files.

@@ -6,13 +6,59 @@ import { ROOT } from './project.mjs'
 
 const SHOWN_FRAMES = 6
 
-/** Counts of passed and skipped tests, and one line per failed test: file, name and the first line of its error. */
+/**
+ * Counts of passed and skipped tests, and one line per failed test: file, name and the first line of its error. `skips`
+ * has an entry for each suite or file that skipped tests, with `isWhole` if it ran none.
+ *
+ * @returns {{ passed: number, failed: string[], skipped: number, skips: { what: string, isWhole: boolean }[] }}
+ */
 export function noResults() {
-  return { passed: 0, failed: [], skipped: 0 }
+  return { passed: 0, failed: [], skipped: 0, skips: [] }
 }
 
 export function addResults(a, b) {
-  return { passed: a.passed + b.passed, failed: [...a.failed, ...b.failed], skipped: a.skipped + b.skipped }
+  return {
+    passed: a.passed + b.passed,
+    failed: [...a.failed, ...b.failed],
+    skipped: a.skipped + b.skipped,
+    skips: [...a.skips, ...b.skips]
+  }
+}
+
+/** The results of a suite that cannot run. */
+export function skippedSuite(reason) {
+  return { ...noResults(), skipped: 1, skips: [{ what: reason, isWhole: true }] }
+}
+
+function skipsOfFile(file, statuses) {
+  const count = statuses.filter((status) => ['skipped', 'pending', 'todo'].includes(status)).length
+  return count === 0
+    ? []
+    : [{ what: `${file}, ${count} of ${statuses.length} tests`, isWhole: count === statuses.length }]
+}
+
+/**
+ * The last lines of a run, which name every skip and failure, and whether the run passed. A suite among `required`
+ * fails if it was skipped, or if one of its files ran no test.
+ *
+ * @param {Record<string, ReturnType<typeof noResults>>} bySuite
+ * @param {readonly string[]} required
+ */
+export function summaryOf(bySuite, required = []) {
+  const sum = Object.values(bySuite).reduce(addResults, noResults())
+  const skips = Object.entries(bySuite).flatMap(([suite, results]) =>
+    results.skips.map(({ what, isWhole }) => ({
+      text: `${suite}: ${what}`,
+      fails: isWhole && required.includes(suite)
+    }))
+  )
+  const failed = [...sum.failed, ...skips.filter(({ fails }) => fails).map(({ text }) => `may not be skipped: ${text}`)]
+  const lines = [
+    ...skips.map(({ text }) => `skipped: ${text}`),
+    ...failed.map((test) => `failed: ${test}`),
+    `${sum.passed} passed, ${failed.length} failed, ${sum.skipped} skipped`
+  ]
+  return { lines, hasPassed: failed.length === 0 }
 }
 
 function failure(test, error = '') {
@@ -35,7 +81,13 @@ export function vitestResults(path) {
   return {
     passed: report.numPassedTests,
     failed: report.testResults.flatMap(failuresOfFile),
-    skipped: report.numPendingTests + report.numTodoTests
+    skipped: report.numPendingTests + report.numTodoTests,
+    skips: report.testResults.flatMap(({ name, assertionResults }) =>
+      skipsOfFile(
+        relative(ROOT, name),
+        assertionResults.map(({ status }) => status)
+      )
+    )
   }
 }
 
@@ -69,17 +121,24 @@ export function playwrightResults(path) {
   if (report?.stats === undefined) return { ...noResults(), failed: [failure('end-to-end tests', 'no report')] }
   const { config, suites, errors, stats } = report
   const outsideTests = errors.map(({ message }) => failure('end-to-end tests', message))
-  const failed = suites.flatMap((suite) => failuresOfSuite(suite, relative(ROOT, config.rootDir)))
-  return { passed: stats.expected + stats.flaky, failed: [...outsideTests, ...failed], skipped: stats.skipped }
+  const tests = suites.flatMap((suite) => testsOf(suite, relative(ROOT, config.rootDir)))
+  const failed = tests
+    .filter(({ status }) => status === 'unexpected')
+    .map(({ file, title, results }) => failure(`${file} > ${title}`, results.at(-1)?.error?.message))
+  const skips = [...Map.groupBy(tests, ({ file }) => file)].flatMap(([file, own]) =>
+    skipsOfFile(
+      file,
+      own.map(({ status }) => status)
+    )
+  )
+  return { passed: stats.expected + stats.flaky, failed: [...outsideTests, ...failed], skipped: stats.skipped, skips }
 }
 
-function failuresOfSuite({ specs, suites = [] }, folder) {
-  const failed = specs.flatMap(({ file, title, tests }) =>
-    tests
-      .filter(({ status }) => status === 'unexpected')
-      .map(({ results }) => failure(`${join(folder, file)} > ${title}`, results.at(-1)?.error?.message))
+function testsOf({ specs, suites = [] }, folder) {
+  const own = specs.flatMap(({ file, title, tests }) =>
+    tests.map((test) => ({ ...test, file: join(folder, file), title }))
   )
-  return [...failed, ...suites.flatMap((suite) => failuresOfSuite(suite, folder))]
+  return [...own, ...suites.flatMap((suite) => testsOf(suite, folder))]
 }
 
 /** Summarizes a failed simulator search: the commands that replay its failing seeds, or else its last line. */

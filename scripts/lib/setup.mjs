@@ -9,7 +9,7 @@ import { ROOT, inRoot, run, print } from './project.mjs'
 const isDebianRoot = () => process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/apt-get')
 
 /** Whether the shell would find the program. */
-export async function isOnPath(program) {
+async function isOnPath(program) {
   return (await run('which', [program], { quiet: true })).code === 0
 }
 
@@ -88,11 +88,18 @@ export const UNIT_TEST_TOOLS = {
 /** Programs that operate the native file dialogs, on a display of their own. */
 export const DIALOG_TOOLS = { Xvfb: 'xvfb', xdotool: 'xdotool' }
 
-/** Installs the missing programs where possible. Each test reports a tool that it still lacks. */
+/** The programs that the shell would not find. */
+export async function notOnPath(programs) {
+  const missing = []
+  for (const program of programs) if (!(await isOnPath(program))) missing.push(program)
+  return missing
+}
+
+/** Installs the missing programs where possible, and returns those that are still missing. */
 export async function setUpTools(tools) {
-  const missing = new Set()
-  for (const [program, name] of Object.entries(tools)) if (!(await isOnPath(program))) missing.add(name)
-  if (missing.size > 0 && isDebianRoot()) await aptInstall([...missing])
+  const missing = await notOnPath(Object.keys(tools))
+  if (missing.length > 0 && isDebianRoot()) await aptInstall([...new Set(missing.map((program) => tools[program]))])
+  return notOnPath(missing)
 }
 
 /** Returns `{ wrap }`, a command prefix that provides a display, or `{ missing }` with the reason. */
