@@ -1,11 +1,11 @@
-/** `attach` shows another ring, so it leaves the user's saved ring alone. */
+/** `attach` harms neither the ring that it shows nor the user's saved ring. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { mintToken } from '../../src/main/rpc/security/ring-token'
 import { startProgram } from '../harness/process'
-import { CLI, ProcessRing, SECRET } from './process-ring'
+import { CLI, type Member, ProcessRing, SECRET } from './process-ring'
 
 const TOKEN = 'the-token-of-the-lab-of-this-test'
 
@@ -46,4 +46,46 @@ test('with saving turned on, an attached lab adds a node, and its resets keep th
   const reset: [string, object] = ['lab.reset', { confirm: true }]
   await run(['attach', first.address], ['node.add', {}], reset, reset)
   expect(folders()).toEqual(saved)
+})
+
+test('an attached lab starts no node until a restarting ring serves', async () => {
+  const ring = await ProcessRing.start(3, true)
+  const [a, b, c] = ring.members as [Member, Member, Member]
+  await ring.write(a)
+  const env = { TORUS_LAB_TOKEN: TOKEN, TORUS_LAB_RING_TOKEN: mintToken(SECRET, 'admin') }
+  const lab = startProgram(process.execPath, [CLI, 'attach', a.address, '--no-open', '--port', '0'], env)
+  onTestFinished(async () => {
+    lab.child.kill('SIGKILL')
+    await lab.ended
+  })
+  await lab.prints(/The ring of/)
+  const [url] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+/)
+  const send = async (command: string, request: object): Promise<{ status: number; text: string }> => {
+    const options = { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` }, body: JSON.stringify(request) }
+    const reply = await fetch(`${url}/api/lab/${command}`, options)
+    return { status: reply.status, text: await reply.text() }
+  }
+  const node = (JSON.parse((await send('node.add', {})).text) as { node: { id: string } }).node.id
+  await expect.poll(async () => (await send('node.leave', { node })).status).toBe(200)
+  await ring.settled()
+
+  await Promise.all(ring.members.map((member) => member.stop('SIGKILL')))
+  for (const member of [a, b]) await member.start()
+  const status = async (): Promise<string> => {
+    const command = startProgram(process.execPath, [CLI, 'status', '--at', url], env)
+    await command.ended
+    return command.output()
+  }
+  await expect.poll(status).toMatch(/ring is restarting/i)
+  for (const [command, request] of [
+    ['node.add', {}],
+    ['node.addMany', { count: 2 }],
+    ['node.restart', { node }],
+    ['node.bulk', { act: 'restart', nodes: [node] }]
+  ] as const)
+    expect((await send(command, request)).text, command).toContain('start nodes once all its data folders are back')
+
+  await c.start()
+  await ring.expectWhole()
+  await expect.poll(async () => (await send('node.restart', { node })).status).toBe(200)
 })

@@ -45,6 +45,9 @@ export async function runCli(...args: string[]): Promise<{ code: unknown; output
   return { code: await command.ended, output: command.output() }
 }
 
+/** The arguments of the last `gone` command that a text suggests. */
+export const goneIn = (text: string): string[] => [...text.matchAll(/"torus-lab (gone [^"]+)"/g)].at(-1)![1]!.split(' ')
+
 export class Member {
   readonly address: string
   readonly folder: string
@@ -67,6 +70,11 @@ export class Member {
   async start(args = this.args): Promise<void> {
     this.#running = startProgram(process.execPath, [CLI, 'node', ...args])
     await this.#running.prints(/Press Ctrl\+C|The ring is restarting|not served until|cannot join its ring/)
+  }
+
+  /** Its original command with another data folder. */
+  argsWith(folder: string): string[] {
+    return this.args.map((arg) => (arg === this.folder ? folder : arg))
   }
 
   async stop(signal: Signal): Promise<void> {

@@ -3,9 +3,10 @@
  * roster wait for it.
  */
 import type { NodeRef } from '../../../shared/model/types'
-import type { MissingNode } from '../../../shared/wording/restart-wait'
+import type { AwaitedNode, MissingNode } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../errors'
 import { JOIN_TIMEOUT_MS } from '../ring/membership'
+import { detach } from '../timers'
 import type { RestartParts } from './parts'
 import * as steps from './restart-steps'
 import type { Contact, Phase, Standing } from './restart-steps'
@@ -13,6 +14,8 @@ import type { Folder } from './roster'
 
 /** How long a join is retried before the node looks again whether its ring still runs. */
 const JOIN_MS = 1000
+/** The pause between two requests to save this folder's entry. */
+const LISTING_MS = 1000
 /** The most that one failed attempt counts towards the deadline of a join, since the process may have been suspended. */
 const MAX_ATTEMPT_MS = 5000
 /** How many silent neighbours a node reports. */
@@ -69,7 +72,10 @@ export class Entry {
       const sinceMs = clock.now()
       let waits = false
       const found = await this.#poll(contacts())
-      if (found.some(steps.isOnRing)) {
+      if (found.some(steps.isOnRing) && !(await this.#getListed(found, contacts()))) {
+        waits = true
+        await membership.pause(LISTING_MS)
+      } else if (found.some(steps.isOnRing)) {
         const failed = await this.#join(found, entrances)
         if (failed === null) return true
         failure = failed
@@ -116,6 +122,8 @@ export class Entry {
       const called = this.#knownWith(contacts)
       const found = await membership.unlessStopped(exchange.round(called, steps.isOnRing))
       if (found.some(steps.isOnRing)) return found
+      // The ring that the node was about to join may have stopped.
+      keeper.takesPart = false
       if (keeper.others.some(({ node }) => !called.some(({ address }) => address === node.address))) continue
       await membership.unlessStopped(this.#restoreTombstones(found))
       // Any holder may start the ring, but the number of copies comes from the first node.
@@ -156,21 +164,34 @@ export class Entry {
     await Promise.allSettled(this.#unsearched.map(search))
   }
 
+  /** Asks the ring to save this folder's entry, before the folder gets records. Resolves to whether the node may join. */
+  async #getListed(found: readonly Contact[], contacts: readonly NodeRef[]): Promise<boolean> {
+    const { membership, clock, keeper, exchange, wait } = this.#parts
+    keeper.takesPart = true
+    keeper.merge([])
+    if (keeper.disk === '') return true
+    const members = found.filter(steps.isOnRing)
+    const called = this.#knownWith([...members.map(({ node }) => node), ...contacts])
+    const replies = await membership.unlessStopped(exchange.round(called, steps.isSavedMember))
+    const member = steps.memberWithRoster([...members, ...replies])
+    const unsaved = keeper.others.filter(({ disk }) => !replies.some((one) => steps.savedDiskOf(one) === disk))
+    if (keeper.isUnlisted && member !== undefined && unsaved.length > 0 && !replies.some(steps.isSavedMember)) {
+      const awaited = (one: Folder): AwaitedNode =>
+        exchange.missingAmong([one], replies)[0] ?? { node: one.node, why: 'unsaved' }
+      wait.setMissing(unsaved.map(awaited), { kind: 'unlisted', member })
+      return false
+    }
+    keeper.isUnlisted = false
+    detach(clock, keeper.save())
+    return true
+  }
+
   /** Resolves to the error if the join has timed out. */
   async #join(found: readonly Contact[], { join }: Entrances): Promise<ChordError | null> {
-    const { membership, keeper, exchange, wait } = this.#parts
+    const { keeper, wait } = this.#parts
     const through = found.filter(steps.isOnRing).map(({ node }) => node)
     // A blocked node would otherwise log its reason again after each attempt.
     if (wait.reason.kind !== 'isolated') wait.setMissing([])
-    keeper.takesPart = true
-    keeper.merge([])
-    // Another folder must list this one before it gets records.
-    const isListed = (contact: Contact): boolean =>
-      steps.isOnRing(contact) && steps.standingOf(contact)?.isSaved === true
-    if (keeper.disk !== '') {
-      const known = [...through, ...keeper.others.map(({ node }) => node)]
-      await membership.unlessStopped(exchange.round(known, isListed))
-    }
     try {
       await join(through, JOIN_MS)
     } catch (cause) {
@@ -186,11 +207,14 @@ export class Entry {
   }
 
   #start({ start }: Entrances): void {
-    const { keeper } = this.#parts
+    const { clock, keeper } = this.#parts
     const hasDisks = keeper.roster.holders.length > 0
     keeper.merge([], keeper.roster.era + 1)
     keeper.takesPart = true
     keeper.merge([])
+    // Every holder waits for this node, and so lists its folder.
+    keeper.isUnlisted = false
+    detach(clock, keeper.save())
     start(hasDisks)
     this.#onEntered()
   }

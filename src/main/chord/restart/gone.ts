@@ -1,16 +1,17 @@
-/** The commands with which an operator gives up a folder. */
+/** The commands with which an operator gives up a folder or a silent node. */
 import type { Id } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
+import { severalFoldersText } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf } from '../messages'
 import type { RestartParts } from './parts'
 import * as steps from './restart-steps'
 import type { Folder, Roster } from './roster'
 
-/** Serves a request to give up the missing folder of the node at an address. Throws ChordError. */
+/** Serves a request to give up the missing folder, or the silent node, at an address. Throws ChordError. */
 export async function declareGoneAt(
-  { self, ring, keeper, exchange, wait }: RestartParts,
-  { address, confirm }: RequestOf<'declareGone'>
+  { self, ring, ranges, keeper, exchange, wait }: RestartParts,
+  { address, confirm, all, silent }: RequestOf<'declareGone'>
 ): Promise<ResponseOf<'declareGone'>> {
   const isThere = ({ node }: Pick<Folder, 'node'>): boolean => node.address === address
   const listed = (): Folder[] => {
@@ -19,23 +20,29 @@ export async function declareGoneAt(
       ? folders
       : wait.missing.filter(isThere).map(({ node }) => standInFor(keeper.roster, node))
   }
-  const found = await exchange.round(listed().map(({ node }) => node))
+  const suspects = silent === null || silent === self.id ? [] : [{ id: silent, address }]
+  const found = await exchange.round([...listed().map(({ node }) => node), ...suspects])
   const lost = listed().filter((folder) => exchange.missingAmong([folder], found).length > 0)
-  const [missing] = exchange.missingAmong(lost, found)
-  if (missing === undefined) {
+  const isSilent = found.some(({ node, reply }) => node.id === silent && reply === 'silent')
+  const why = exchange.missingAmong(lost, found)[0]?.why ?? (isSilent ? 'silent' : undefined)
+  if (why === undefined) {
     const answers = address === self.address || found.some(steps.standingOf)
     throw new ChordError(
       'invalid',
       `${answers ? 'node runs, and no folder is missing' : 'ring waits for no node'} at: ${address}`
     )
   }
-  if (missing.why === 'other-release')
+  if (why === 'other-release')
     throw new ChordError('invalid', `node runs another release, so stop it and start this one at: ${address}`)
+  // One of them may be intact, and have every key.
+  if (lost.length > 1 && !all) throw new ChordError('invalid', severalFoldersText(address, lost.length))
   if (confirm) {
+    // This does not go into the roster, whose entries outlive the node: its replacement has the same id.
+    if (silent !== null && isSilent) ranges.declareGone(silent)
     keeper.merge(lost.map(steps.declaredGone))
     await keeper.save()
   }
-  return { why: missing.why, isServing: ring.isOnRing && !wait.isClosed }
+  return { why, isServing: ring.isOnRing && !wait.isClosed, hasFolder: lost.length > 0 }
 }
 
 function standInFor({ folders }: Roster, node: NodeRef): Folder {

@@ -68,6 +68,20 @@ export function isOnRing(contact: Contact): boolean {
   return phase === 'closed' || phase === 'serving' || phase === 'no-roster'
 }
 
+/** The folder that has saved all that its node was told; undefined if there is none. */
+export function savedDiskOf(contact: Contact): string | undefined {
+  const standing = standingOf(contact)
+  return standing?.isSaved === true ? standing.disk : undefined
+}
+
+export const isSavedMember = (contact: Contact): boolean => isOnRing(contact) && savedDiskOf(contact) !== undefined
+
+/** A node of the ring that keeps a roster, whatever the order of the replies; undefined on a lab's ring. */
+export function memberWithRoster(contacts: readonly Contact[]): NodeRef | undefined {
+  const members = contacts.filter((one) => isOnRing(one) && standingOf(one)?.phase !== 'no-roster')
+  return members.map(({ node }) => node).sort((a, b) => (a.address < b.address ? -1 : 1))[0]
+}
+
 /**
  * The number of copies that an operator has set at a node, or else that of the first of `named` that is a holder; 0 if
  * neither answers. Any other node has only a default or an outdated number.

@@ -116,8 +116,8 @@ test('a node that cannot join names the silent node, and a command that fits the
   ring.kill('b')
   await ring.clock.run(10_000)
   await ring.run('b')
-  const command = '"torus-lab status --at a --bits 16"'
-  expect(await ring.read('b', 'key-0')).toContain(`stop c. For advice on a lost machine, run ${command}`)
+  const command = '"torus-lab gone c --at a --bits 16"'
+  expect(await ring.read('b', 'key-0')).toContain(`stop c. If a machine is lost for good, run ${command}`)
 })
 
 test('a hung node does not delay the next attempt to join while two nodes answer', async () => {
@@ -256,7 +256,7 @@ describe('gone', () => {
 
   test('changes nothing unless it is confirmed, and then every node logs it', async () => {
     const ring = await withoutC()
-    expect(await ring.declare('b', 'c', false)).toEqual({ why: 'down', isServing: false })
+    expect(await ring.declare('b', 'c', false)).toEqual({ why: 'down', isServing: false, hasFolder: true })
     await ring.clock.run(10_000)
     expect([await answers(ring, 'a'), ring.gone.size]).toEqual([[waitFor('c')], 0])
 
@@ -289,7 +289,45 @@ describe('gone', () => {
   test('tells a silent node from one that is down', async () => {
     const ring = await withoutC()
     ring.network.hang('b')
-    expect(await ring.declare('a', 'b', false)).toEqual({ why: 'silent', isServing: false })
+    expect(await ring.declare('a', 'b', false)).toEqual({ why: 'silent', isServing: false, hasFolder: true })
+  })
+
+  test('is printed with a placeholder while several nodes are missing', async () => {
+    const ring = await filled('abc')
+    ring.kill('abc')
+    await ring.run('a')
+    expect(await ring.read('a', 'key-0')).toContain(
+      'Start b, c. If a folder is lost for good, run "torus-lab gone ADDRESS --at a"'
+    )
+  })
+
+  /** The second folder of b has all keys, and the ring waits for its first one too. */
+  async function withTwoFoldersOfB() {
+    const ring = await filled('abc')
+    ring.kill('b')
+    await ring.clock.run(10_000)
+    ring.replaceFolder('b')
+    await ring.run('b')
+    await ring.stop('acb')
+    await ring.run('ac')
+    return ring
+  }
+
+  test('refuses an address with several missing folders, and then spares the one that is back', async () => {
+    const ring = await withTwoFoldersOfB()
+    expect(await ring.declare('a', 'b', true)).toMatch(/2 folders are missing at: b\. .* add --all$/)
+    expect(ring.gone.size).toBe(0)
+
+    await ring.run('b')
+    expect(await ring.read('a', 'key-0')).toMatch(/back\. b had several folders: .* "torus-lab gone b --at a"$/)
+    await ring.declare('a', 'b', true)
+    await expectOnly(ring, '', 'first')
+  })
+
+  test('gives up several folders of one address with --all', async () => {
+    const ring = await withTwoFoldersOfB()
+    await ring.declare('a', 'b', true, true)
+    await expectOnly(ring, '', 'not found')
   })
 
   test('gives up only the missing folder of a node that is back with another', async () => {
@@ -297,7 +335,7 @@ describe('gone', () => {
     ring.replaceFolder('c')
     await ring.run('c')
     expect(await ring.read('a', 'key-0')).toContain('Check the --data of c')
-    expect(await ring.declare('a', 'c', true)).toEqual({ why: 'other-folder', isServing: false })
+    expect(await ring.declare('a', 'c', true)).toEqual({ why: 'other-folder', isServing: false, hasFolder: true })
     await expectOnly(ring, '', 'first')
 
     await ring.stop('ab')

@@ -1,6 +1,12 @@
 /** What a node waits for, and how it explains that to its operator. */
 import type { NodeRef } from '../../../shared/model/types'
-import { absentText, blockedText, type MissingNode, restartText } from '../../../shared/wording/restart-wait'
+import {
+  absentText,
+  type AwaitedNode,
+  blockedText,
+  restartText,
+  unlistedText
+} from '../../../shared/wording/restart-wait'
 import type { SilentPeer } from '../messages'
 import type { Ring } from '../ring/ring'
 import type { RestartOptions } from './ports'
@@ -12,6 +18,8 @@ export type WaitReason =
   | { readonly kind: 'restart' }
   /** They are silent, so `member`, the only node of the ring that answers, has no place for this one. */
   | { readonly kind: 'isolated'; readonly member: NodeRef }
+  /** The ring of `member` runs, but none of their folders has saved that this one holds records. */
+  | { readonly kind: 'unlisted'; readonly member: NodeRef }
 
 const RESTART: WaitReason = { kind: 'restart' }
 
@@ -26,8 +34,8 @@ export interface WaitDeps {
 export class Wait {
   /** Whether the node's ring may lack records, so that the node must serve no request. */
   isClosed: boolean
-  /** The nodes that the ring or this node's join waits for, and that do not answer with their folders. */
-  missing: readonly MissingNode[] = []
+  /** The nodes that the ring or this node's join waits for. */
+  missing: readonly AwaitedNode[] = []
   reason = RESTART
   readonly #deps: WaitDeps
 
@@ -41,6 +49,7 @@ export class Wait {
     const { self, options } = this.#deps
     const { missing, reason } = this
     if (reason.kind === 'isolated') return blockedText(missing, reason.member.address, options)
+    if (reason.kind === 'unlisted') return unlistedText(missing, reason.member.address, options)
     if (!this.isClosed && missing.length === 0) return undefined
     return restartText(missing, self.address, options)
   }
@@ -61,8 +70,14 @@ export class Wait {
   }
 
   /** Reports the wait if it has changed. */
-  setMissing(missing: readonly MissingNode[], reason = RESTART): void {
-    const distinct = [...new Map(missing.map((one) => [one.node.address, one])).values()]
+  setMissing(missing: readonly AwaitedNode[], reason = RESTART): void {
+    const holders = Map.groupBy(
+      reason.kind === 'restart' ? this.#deps.keeper.roster.holders : [],
+      ({ node }) => node.address
+    )
+    const distinct = [...new Map(missing.map((one) => [one.node.address, one])).values()].map((one) =>
+      (holders.get(one.node.address)?.length ?? 0) > 1 ? { ...one, hasSeveralFolders: true } : one
+    )
     distinct.sort((a, b) => (a.node.address < b.node.address ? -1 : 1))
     if (JSON.stringify([distinct, reason]) === JSON.stringify([this.missing, this.reason])) return
     this.missing = distinct

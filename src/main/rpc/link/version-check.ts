@@ -5,7 +5,7 @@ import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
 /** The last release that changed the RPCs between nodes incompatibly (docs/internals/releasing.md). */
-export const PROTOCOL_VERSION = '0.9.0'
+export const PROTOCOL_VERSION = '0.10.0'
 
 /** Whether a message reports a version mismatch. The peer's report arrives only as text. */
 export function isAboutReleases(message: string): boolean {

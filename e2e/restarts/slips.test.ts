@@ -1,0 +1,66 @@
+/** A slip in a path or an address changes nothing. */
+import { describe, expect, test } from 'vitest'
+import { goneIn, type Member, ProcessRing, runCli } from './process-ring'
+
+const REFUSAL = 'nothing was changed: the data folder belongs to another ring'
+
+// Windows has no SIGINT for a child process.
+describe.skipIf(process.platform === 'win32')('a mistyped', () => {
+  test('--join leaves both rings as they are', async () => {
+    const [ring, other] = [await ProcessRing.start(1, true), await ProcessRing.start(1, true)]
+    await other.write(other.first)
+    for (const _round of [1, 2]) await ring.write(ring.first)
+    await ring.first.stop('SIGKILL')
+
+    const { code, output } = await runCli('node', ...ring.first.args, '--join', other.first.address)
+    expect(output).toMatch(/Check this node's --join and --data, and the --data and user of .* --change-ring/)
+    expect(code).toBe(2)
+    await ring.first.start()
+    for (const one of [ring, other]) await one.expectWhole()
+  })
+
+  test('--data of the first node takes no folder out of its ring, not even an empty one', async () => {
+    const ring = await ProcessRing.start(3, true)
+    const [a, b, c] = ring.members as [Member, Member, Member]
+    await ring.write(a)
+    for (const member of ring.members) await member.stop('SIGINT')
+    expect(b.log).not.toContain('will wait for this data folder')
+    expect(c.log).toContain('The next restart of the ring will wait for this data folder.')
+
+    await a.start(a.argsWith(`${a.folder}-mistyped`))
+    for (const member of [b, c]) await expect(member.start()).rejects.toThrow(REFUSAL)
+    await a.stop('SIGINT')
+    for (const member of ring.members) await member.start()
+    await ring.expectWhole()
+  })
+
+  test('--data that leaves a node with two folders costs no key', async () => {
+    const ring = await ProcessRing.start(3, true)
+    const [a, b, c] = ring.members as [Member, Member, Member]
+    const mistyped = b.argsWith(`${b.folder}-mistyped`)
+    await b.stop('SIGKILL')
+    await ring.settled([a, c])
+    await b.start(mistyped)
+    await ring.settled()
+    await ring.write(a)
+    for (const member of [a, c, b]) await member.stop('SIGINT')
+    for (const member of [a, c]) await member.start()
+    await expect
+      .poll(() => a.log)
+      .toContain(`${b.address} had several folders: run that node with the one that it served`)
+
+    const gone = [...goneIn(a.log), '--confirm']
+    expect(await runCli(...gone)).toEqual({ code: 2, output: expect.stringMatching(/2 folders are missing.*--all/) })
+    await b.start(mistyped)
+    expect(await runCli(...gone)).toMatchObject({ code: 0 })
+    await ring.expectWhole()
+  })
+})
+
+test('an empty folder that was always alone joins another ring', async () => {
+  const [{ first: alone }, ring] = [await ProcessRing.start(1, true), await ProcessRing.start(1, true)]
+  await alone.stop('SIGKILL')
+  await alone.start([...alone.args, '--join', ring.first.address])
+  expect(alone.log).toContain('this node moves to that ring')
+  await ring.settled([ring.first, alone])
+})
