@@ -31,6 +31,7 @@ function labOf(settingsFolder: string, start: LabStart): Lab {
     replicas: ring.replicas,
     bits: ring.bits,
     dataDir: data,
+    onWarning: (text) => console.error(text),
     passphrase,
     torusToken,
     allowAnyone

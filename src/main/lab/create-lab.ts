@@ -8,6 +8,7 @@ import { labStart, labTime } from '../host/time/lab-time'
 import type { HostConnection, HostOptions } from '../host/protocol/connection'
 import type { NodeProgram } from '../cluster/remote/child-process'
 import { threadsFor } from '../cluster/pool/thread-count'
+import { protectDataFolder } from '../store/folder-mode'
 import { Lab } from './lab'
 import type { TextReader } from './import/reader'
 import { openSettings } from './settings/settings-file'
@@ -42,6 +43,8 @@ export interface CreateLabOptions {
   bits?: number | undefined
   /** The token that Torus nodes present to each other, if any. */
   torusToken?: string | undefined
+  /** Called if other accounts can read the data folder. */
+  onWarning?: ((text: string) => void) | undefined
   /** Nodes without credentials serve other accounts too. */
   allowAnyone?: boolean | undefined
   /** Number of threads for the lab's nodes. 'auto' follows the settings. Default: one. */
@@ -69,6 +72,8 @@ export function createLab(options: CreateLabOptions): Lab {
   // It is fixed for the run. Otherwise a host that restarts would save its nodes into the folder of another ring.
   const folder = dataDir ?? (opened.view().kept.keepData ? usualDataDir : null) ?? null
   const named = typeof dataDir === 'string' ? withDataFolder(opened, dataDir) : opened
+  const warning = folder === null ? undefined : protectDataFolder(folder, 'nodes')
+  if (warning !== undefined) options.onWarning?.(warning)
   const settingsFile = options.replicas === undefined ? named : withReplicas(named, options.replicas)
   const start = labStart()
   const { startedAt } = start

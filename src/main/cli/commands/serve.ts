@@ -133,6 +133,7 @@ async function labOf(options: ServeOptions, folder: string | undefined, isAttach
     protoDir: BUNDLE.protoDir,
     settingsFolder: folder,
     // The usual data folder holds another ring than the attached one.
+    onWarning: remark,
     dataDir: options.data ?? (isAttached ? null : undefined),
     passphrase: options.passphrase,
     replicas: options.ring.replicas,

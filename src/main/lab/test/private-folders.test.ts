@@ -43,13 +43,22 @@ describe.skipIf(process.platform === 'win32')('folder modes', () => {
     expect(Object.entries(modes).filter(([, mode]) => mode !== 0o700)).toEqual([])
   })
 
-  test('a folder that exists, such as a volume, keeps its mode', async () => {
-    const dataDir = join(parent, 'volume')
+  test('an empty folder becomes private. Later it keeps its mode, with a warning if that exposes the records', async () => {
+    const dataDir = join(parent, 'made-by-hand')
+    const warnings: string[] = []
+    const open = () => labWith({ dataDir, onWarning: (text) => warnings.push(text) })
     mkdirSync(dataDir)
     chmodSync(dataDir, 0o775)
-    const lab = labWith({ dataDir })
-    await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 }).finally(() => lab.close())
-    expect(modeOf(dataDir)).toBe(0o775)
+    const lab = open()
+    await ok(lab, 'lab.start', { count: 2, sampleKeys: 5 }).finally(() => lab.close())
+    expect(modeOf(dataDir)).toBe(0o700)
     expect(modesBelow(dataDir)).toMatchObject({ lab: 0o700, nodes: 0o700 })
+
+    chmodSync(dataDir, 0o775)
+    await open().close()
+    expect(warnings).toEqual([])
+    chmodSync(join(dataDir, 'nodes'), 0o755)
+    await open().close()
+    expect([modeOf(dataDir), warnings]).toEqual([0o775, [expect.stringContaining(`data folder: ${dataDir}`)]])
   })
 })
