@@ -1,12 +1,13 @@
 /**
- * A seeded search over real processes. An operator stops, kills, suspends and starts nodes in any order, while clients
- * write and read at every node. The seed decides the operator's choices, but not the timing.
+ * A seeded search over real processes. An operator stops, kills, suspends and starts nodes in any order, and mistypes
+ * paths and addresses, while clients write and read at every node. The seed decides the operator's choices, but not the timing.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { expect, onTestFailed, vi } from 'vitest'
+import { expect, onTestFailed } from 'vitest'
 import type { Operation } from '../../src/main/invariants/linearizability'
 import { RingClient } from '../../src/main/rpc/client/client'
 import { SimRandom } from '../../src/main/sim/random'
+import { Operator } from './operator'
 import { type Member, ProcessRing } from './process-ring'
 
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f']
@@ -17,16 +18,23 @@ const READ_EVERY_MS = 40
 /** Records the history of each key. */
 class Clients {
   readonly histories = new Map<string, Operation[]>(KEYS.map((key) => [key, []]))
+  readonly #operator: Operator
   #writes = 0
 
+  constructor(operator: Operator) {
+    this.#operator = operator
+  }
+
   /** Resolves to whether the node has answered. */
-  async read({ address }: Member, key: string): Promise<boolean> {
+  async read(member: Member, key: string): Promise<boolean> {
+    const run = this.#operator.runs.get(member)
     // A connection that is kept would back off while its node is down, and miss the first moments after a start.
-    const client = new RingClient(address, { timeoutMs: CALL_MS })
+    const client = new RingClient(member.address, { timeoutMs: CALL_MS })
     const startMs = performance.now()
     const reply = await client.get(key).catch(() => null)
     client.close()
-    if (reply === null) return false
+    if (reply === null || run === undefined || run.isAstray || run !== this.#operator.runs.get(member)) return false
+    this.#operator.servedFrom.set(member, run.folder)
     const value = reply.found ? Buffer.from(reply.value).toString() : null
     this.histories.get(key)?.push({ kind: 'read', value, startMs, endMs: performance.now() })
     return true
@@ -45,131 +53,19 @@ class Clients {
   }
 }
 
-/** Never lets a majority of a view die while other nodes run, which the guarantees exclude. */
-class Operator {
-  readonly log: string[] = []
-  readonly up: Set<Member>
-  readonly #members: readonly Member[]
-  readonly #random: SimRandom
-  readonly #suspended = new Set<Member>()
-  /** Whether a node has started or died since all views were seen complete. */
-  #hasChanged = false
-
-  constructor({ members }: ProcessRing, random: SimRandom) {
-    this.#members = members
-    this.#random = random
-    this.up = new Set(members)
-  }
-
-  async step(): Promise<void> {
-    const random = this.#random
-    const [up, down] = [[...this.up], this.#members.filter((member) => !this.up.has(member))]
-    if (random.chance(down.length / this.#members.length - 0.1) || up.length === 0) return this.start(this.#some(down))
-    const actions = [
-      () => this.#stop(random.pick(up), 'SIGINT'),
-      () => this.#stop(random.pick(up), 'SIGKILL'),
-      () => this.#killAll(),
-      async () => {
-        for (const member of this.#shuffled(up)) await this.#stop(member, 'SIGINT')
-      },
-      () => (this.#suspended.size > 0 ? this.resume() : this.#suspend(this.#some(up)))
-    ]
-    await random.pick(actions)()
-  }
-
-  /** Starts the nodes together. One with `--join` exits if it finds no node of its ring. */
-  async start(members: readonly Member[]): Promise<void> {
-    this.#note('start', members)
-    this.#hasChanged = true
-    const start = async (member: Member): Promise<void> => {
-      await member.start().then(
-        () => this.up.add(member),
-        () => expect(member.log).toContain('Start that node and repeat this command')
-      )
-    }
-    await Promise.all(members.map(start))
-  }
-
-  resume(): void {
-    if (this.#suspended.size > 0) this.#note('resume', [...this.#suspended])
-    for (const member of this.#suspended) member.signal('SIGCONT')
-    this.#suspended.clear()
-  }
-
-  async #suspend(members: readonly Member[]): Promise<void> {
-    await this.#awaitViews()
-    this.#note('suspend', members)
-    for (const member of members) {
-      member.signal('SIGSTOP')
-      this.#suspended.add(member)
-    }
-  }
-
-  async #stop(member: Member, signal: 'SIGINT' | 'SIGKILL'): Promise<void> {
-    if (signal === 'SIGINT' && this.#suspended.has(member)) this.resume()
-    await this.#awaitViews()
-    this.#note(signal, [member])
-    this.up.delete(member)
-    this.#suspended.delete(member)
-    await member.stop(signal)
-    const hasLeft = member.log.includes('Handed over') && !member.log.includes('on disk')
-    // A suspended node misses the leave, and finds a dead member in its views when it resumes.
-    this.#hasChanged = !hasLeft || this.#suspended.size > 0
-  }
-
-  /** Like a power cut: no node sees another die. */
-  async #killAll(): Promise<void> {
-    const members = [...this.up]
-    this.#note('SIGKILL together', members)
-    for (const member of members) member.signal('SIGSTOP')
-    await Promise.all(members.map((member) => member.stop('SIGKILL')))
-    this.up.clear()
-    this.#suspended.clear()
-  }
-
-  /** Waits until no ring runs, or until its views cover the circle and can each lose a member. */
-  async #awaitViews(): Promise<void> {
-    if (!this.#hasChanged) return
-    this.resume()
-    const up = [...this.up]
-    await vi.waitFor(
-      async () => {
-        const pongs = await Promise.all(up.map((member) => member.call((client) => client.ping())))
-        const views = (await Promise.all(up.map((member) => member.views()))).flat()
-        // Nodes that miss no folder are about to start their ring.
-        if (views.length === 0) return expect(pongs.filter(({ unserved }) => !unserved?.includes('gone'))).toEqual([])
-        const lives = new Set(pongs.map(({ life }) => life))
-        const live = views.map(({ members }) => members.filter(({ life }) => lives.has(life)).length)
-        expect(views.map(({ members }) => members.length)).toEqual(live)
-        expect(Math.min(...live)).toBe(Math.min(3, up.length))
-        expect(views.map(({ start }) => start).sort()).toEqual(views.map(({ end }) => end).sort())
-      },
-      { interval: 100 }
-    )
-    this.#hasChanged = false
-  }
-
-  #shuffled(members: readonly Member[]): Member[] {
-    const rest = [...members]
-    return members.flatMap(() => rest.splice(this.#random.int(rest.length), 1))
-  }
-
-  #some(members: readonly Member[]): Member[] {
-    return this.#shuffled(members).slice(this.#random.int(members.length))
-  }
-
-  #note(action: string, members: readonly Member[]): void {
-    const names = members.map(({ address }) => address).join(' ')
-    this.log.push(`${(performance.now() / 1000).toFixed(3)} s: ${action} ${names}`)
-  }
-}
-
 /** Plays one seed, and returns the history of each key. In the end, every node reads every key. */
 export async function playSeed(seed: number): Promise<Map<string, Operation[]>> {
   const random = new SimRandom(`restarts ${seed}`)
   const ring = await ProcessRing.start(3 + random.int(2), true)
   const { members } = ring
-  const [clients, operator] = [new Clients(), new Operator(ring, random)]
+  // The ring at a mistyped address. Its values are older, so any key that strays into it would win.
+  const neighbour = await ProcessRing.start(1, true)
+  for (const key of KEYS) {
+    await neighbour.first.call((client) => client.put(key, Buffer.from('of another ring')))
+    neighbour.written.set(key, 'of another ring')
+  }
+  const operator = new Operator(ring, neighbour.first, random)
+  const clients = new Clients(operator)
   onTestFailed(() => console.error(operator.log.join('\n')))
   await Promise.all(KEYS.map((key) => clients.write(ring.first, key, false)))
   const reading = new AbortController()
@@ -188,7 +84,9 @@ export async function playSeed(seed: number): Promise<Map<string, Operation[]>> 
     }
     operator.resume()
     for (const member of members) if (!operator.up.has(member)) await operator.start([member])
+    await operator.followAdvice()
     await ring.settled()
+    await neighbour.expectWhole()
     for (const member of members) for (const key of KEYS) await expect.poll(() => clients.read(member, key)).toBe(true)
   } finally {
     reading.abort()
