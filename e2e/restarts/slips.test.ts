@@ -64,3 +64,20 @@ test('an empty folder that was always alone joins another ring', async () => {
   expect(alone.log).toContain('this node moves to that ring')
   await ring.settled([ring.first, alone])
 })
+
+test.skipIf(process.platform === 'win32')('a new folder belongs to its ring before its node serves', async () => {
+  const [ring, other] = [await ProcessRing.start(5, true), await ProcessRing.start(2, true)]
+  const [stranger, added] = other.members as [Member, Member]
+  await added.stop('SIGINT')
+  added.loseFolder()
+  const { nodes } = await ring.first.status()
+  const inOrder = nodes.map(({ address }) => ring.members.find((member) => member.address === address)!)
+  // The new node's range has no majority without these two.
+  for (const member of inOrder.slice(1, 3)) member.signal('SIGSTOP')
+  const id = (BigInt(`0x${nodes[0]!.id}`) - 1n).toString(16).padStart(40, '0')
+  const args = [...added.args.slice(0, added.args.indexOf('--join')), '--id', id]
+  await added.start([...args, '--join', inOrder[0]!.address])
+  expect(added.log).not.toContain('has joined the ring')
+  await added.stop('SIGKILL')
+  await expect(added.start([...args, '--join', stranger.address])).rejects.toThrow(REFUSAL)
+})

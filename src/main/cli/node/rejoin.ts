@@ -99,6 +99,12 @@ export class Rejoin {
     await Promise.race([this.#called.promise, waited])
   }
 
+  /** Call this once the node is on its ring. A new folder gets records from then on, and must be able to name their ring. */
+  entered(): void {
+    const { store, ring } = this.#options
+    if (store?.ringId === '') store.ringId = ring.id
+  }
+
   /** Call this once the node serves. `keys` is the number of keys in its folder. */
   start(node: ChordNode, hasJoined: boolean, keys: number): void {
     const { store, messages, log } = this.#options

@@ -72,6 +72,22 @@ test('status mentions a node that is still silent, exits with 0, and says how to
   await expect.poll(status).toEqual({ code: 0, silent: [] })
 })
 
+test("`gone` also reaches a lab's nodes", async () => {
+  const lab = inlineLab({ replicas: 3, stabilizeIntervalMs: 200 })
+  onTestFinished(() => lab.close())
+  await ok(lab, 'lab.start', { count: 4 })
+  const [hung, other] = (await settled(lab, 4)).nodes
+  await ok(lab, 'node.hang', { node: hung!.id })
+  const at = ['--at', other!.address]
+  const silent = async () => JSON.parse((await ran('status', '--json', ...at)).out).silent
+  await expect.poll(silent).toHaveLength(1)
+  expect(await ran('gone', hung!.address, '--confirm', ...at)).toMatchObject({
+    code: 0,
+    out: `The ring no longer waits for the node at ${hung!.address}.\n`
+  })
+  await expect.poll(silent).toEqual([])
+})
+
 test('--join waits for a contact that is still starting', async () => {
   const contact = await startingNode()
   const finding = findContacts([contact.self.address], JOINER, SPACE_160)
