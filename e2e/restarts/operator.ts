@@ -19,8 +19,8 @@ const otherFolder = (member: Member, folder: string): string =>
   folder === member.folder ? `${folder}-mistyped` : member.folder
 
 /** Whether a sentence of `text` has both the words and the member's address. */
-const says = (text: string, words: RegExp, { address }: Member): boolean =>
-  text.split('. ').some((sentence) => words.test(sentence) && sentence.includes(address))
+const isNamedIn = (text: string, words: RegExp, { address }: Member): boolean =>
+  text.split('. ').some((part) => words.test(part) && part.includes(address))
 
 /** Never lets a majority of a view die while other nodes run, which the guarantees exclude. */
 export class Operator {
@@ -34,17 +34,17 @@ export class Operator {
   readonly #usual: Map<Member, string>
   readonly #members: readonly Member[]
   /** A node of another ring. */
-  readonly #stranger: Member
+  readonly #foreignNode: Member
   readonly #random: SimRandom
   readonly #suspended = new Set<Member>()
   /** Whether a node has started or died since all views were seen complete. */
   #hasChanged = false
 
-  constructor({ members }: ProcessRing, stranger: Member, random: SimRandom) {
+  constructor({ members }: ProcessRing, foreignNode: Member, random: SimRandom) {
     this.runs = new Map(members.map((member) => [member, { folder: member.folder }]))
     this.#usual = new Map(members.map((member) => [member, member.folder]))
     this.servedFrom = new Map(this.#usual)
-    this.#stranger = stranger
+    this.#foreignNode = foreignNode
     this.#members = members
     this.#random = random
     this.up = new Set(members)
@@ -92,7 +92,7 @@ export class Operator {
       this.#note('mistype --join', [member])
       const args = member.argsWith(usual)
       const withoutJoin = args.includes('--join') ? args.slice(0, args.indexOf('--join')) : args
-      await expect(member.start([...withoutJoin, '--join', this.#stranger.address])).rejects.toThrow(REFUSAL)
+      await expect(member.start([...withoutJoin, '--join', this.#foreignNode.address])).rejects.toThrow(REFUSAL)
     } else if (member === this.#members[0]) {
       this.#note('mistype the --data of the first node', [member])
       this.runs.set(member, { folder, isAstray: true })
@@ -130,24 +130,25 @@ export class Operator {
       // It has exited, and says to start the node at its join address.
       await this.start(this.#members.slice(0, 1).filter((first) => !this.up.has(first)))
     }
-    if (says(text, /had several folders: run that node with the one that it served from last/, member)) {
+    if (isNamedIn(text, /had several folders: run that node with the one that it served from last/, member)) {
       const folder = this.servedFrom.get(member)!
       await runWith(folder)
       if (this.up.has(member)) await this.#giveUpOther(member, folder, text)
     } else if (this.up.has(member)) {
-      if (says(text, /^Check the --data of/, member)) await runWith(otherFolder(member, this.runs.get(member)!.folder))
-    } else if (says(text, /^Start\b/, member)) await runWith(this.#usual.get(member)!)
+      if (isNamedIn(text, /^Check the --data of/, member))
+        await runWith(otherFolder(member, this.runs.get(member)!.folder))
+    } else if (isNamedIn(text, /^Start\b/, member)) await runWith(this.#usual.get(member)!)
   }
 
-  async #giveUpOther(member: Member, kept: string, text: string): Promise<void> {
+  async #giveUpOther(member: Member, retained: string, text: string): Promise<void> {
     const command = goneIn(text).map((word) => (word === 'ADDRESS' ? member.address : word))
     // With the texts of several nodes, the last command may be about another node.
     if (command[1] !== member.address) return
     const { code, output } = await runCli(...command, '--confirm')
     this.#note(`${command.join(' ')}: ${output.trim()}`, [])
     if (code !== 0) return
-    this.#usual.set(member, kept)
-    rmSync(otherFolder(member, kept), { recursive: true })
+    this.#usual.set(member, retained)
+    rmSync(otherFolder(member, retained), { recursive: true })
   }
 
   resume(): void {

@@ -67,7 +67,7 @@ test('an empty folder that was always alone joins another ring', async () => {
 
 test.skipIf(process.platform === 'win32')('a new folder belongs to its ring before its node serves', async () => {
   const [ring, other] = [await ProcessRing.start(5, true), await ProcessRing.start(2, true)]
-  const [stranger, added] = other.members as [Member, Member]
+  const [foreignNode, added] = other.members as [Member, Member]
   await added.stop('SIGINT')
   added.loseFolder()
   const { nodes } = await ring.first.status()
@@ -79,5 +79,5 @@ test.skipIf(process.platform === 'win32')('a new folder belongs to its ring befo
   await added.start([...args, '--join', inOrder[0]!.address])
   expect(added.log).not.toContain('has joined the ring')
   await added.stop('SIGKILL')
-  await expect(added.start([...args, '--join', stranger.address])).rejects.toThrow(REFUSAL)
+  await expect(added.start([...args, '--join', foreignNode.address])).rejects.toThrow(REFUSAL)
 })
