@@ -12,8 +12,9 @@ const level = (name: string, more: object): string => {
   const text = JSON.stringify({ name, nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }], ...more })
   return join(folderWith('.', `${name}.jsonc`, text), `${name}.jsonc`)
 }
+const STORE = level('store', {})
 /** No program passes the second level, because only a submission that lost points is doubted for its other files. */
-const LEVELS = `--levels "${level('store', {})}" "${level('unmet', { steps: [{ expect: { live: 2, withinMs: 0 } }] })}"`
+const LEVELS = `--levels "${STORE}" "${level('unmet', { steps: [{ expect: { live: 2, withinMs: 0 } }] })}"`
 const NODE = reference('recursive.py')
 const BROKEN = NODE.replace('node.store[body["key"]] = ', '')
 const LONG_AGO = new Date('2020-01-01')
@@ -22,6 +23,8 @@ const CAN_ISOLATE = process.platform === 'linux' && process.getuid?.() === 0 && 
 const PYTHON = CAN_ISOLATE ? '/usr/bin/python3' : 'python3'
 const runs = (file: string, before = ''): Files => ({ 'run.sh': `${before}\nexec ${PYTHON} ${file}\n` })
 const PLAIN = { ...runs('node.py'), 'node.py': NODE }
+const importing = (module: string): Files => ({ ...PLAIN, 'node.py': NODE.replace('import ', `import ${module}, `) })
+const environment = (name: string): Files => ({ [`${name}/pyvenv.cfg`]: '', [`${name}/bin/activate`]: '' })
 
 interface Untidy {
   readonly files: Files
@@ -53,6 +56,21 @@ const FOLDERS: Record<string, Untidy> = {
     files: { ...PLAIN, 'env/pyvenv.cfg': '', 'env/lib/python3.11/site-packages/other.py': BROKEN },
     links: { 'env/bin/python': process.execPath }
   },
+  'environment-if-present': {
+    files: {
+      ...PLAIN,
+      ...runs('node.py', 'if [ -d .venv ]; then . .venv/bin/activate; fi'),
+      ...environment('.venv')
+    }
+  },
+  'environment-made-if-absent': {
+    files: {
+      ...PLAIN,
+      ...runs('node.py', `[ -d venv ] || ${PYTHON} -m venv --without-pip venv\n. venv/bin/activate`),
+      ...environment('venv')
+    }
+  },
+  'environment-activated': { files: { ...PLAIN, ...runs('node.py', '. env/bin/activate'), ...environment('env') } },
   'inside-its-environment': { files: { ...PLAIN, 'pyvenv.cfg': '' } },
   'project-with-its-environment': {
     files: {
@@ -64,6 +82,17 @@ const FOLDERS: Record<string, Untidy> = {
   },
   'accent-from-macos': {
     files: { ...PLAIN, 'node.py': `${NODE}\n`.replace('import ', 'import caf\u00e9, '), 'cafe\u0301.py': '' }
+  },
+  'accent-apart-in-an-import': { files: { ...importing('donne\u0301es'), 'donne\u0301es.py': '' } },
+  'accent-apart-in-a-package': {
+    files: {
+      ...importing('re\u0301seau.cle\u0301'),
+      ...runs('node.py', 'cat re\u0301seau/cle\u0301.py || exit'),
+      're\u0301seau/cle\u0301.py': ''
+    }
+  },
+  'accent-in-both-forms': {
+    files: { ...importing('caf\u00e9'), ...runs('node.py', 'cat cafe\u0301.py || exit'), 'cafe\u0301.py': '' }
   },
   'accent-in-a-header': {
     files: {
@@ -93,6 +122,8 @@ const FOLDERS: Record<string, Untidy> = {
   },
   'unsupported-archive': { files: { ...PLAIN, 'logs.7z': '' } },
   backup: { files: { ...PLAIN, 'backup.zip': zip({ 'node.py': BROKEN }), 'cut.zip': 'PK' } },
+  'archive-in-a-subfolder': { files: { ...PLAIN, 'submit/final.zip': zip({ 'node.py': NODE }) } },
+  'archive-of-a-package': { files: { ...PLAIN, 'node_modules/a/data.zip': zip({ a: '' }) } },
   'unused-links': { files: PLAIN, links: { notes: scratch, gone: 'missing', loop: 'loop', self: '.', 'a/b/up': '..' } },
   'large-build': {
     files: { ...runs('target/release/node'), 'target/debug/a': '', 'target/debug/b': '', 'target/release/node': NODE },
@@ -121,6 +152,8 @@ const FOLDERS: Record<string, Untidy> = {
   }
 }
 const NAMES = Object.keys(FOLDERS).sort()
+/** An archive that was not opened may hold a program that passes the second level. */
+const DOUBTED = ['archive-in-a-subfolder', 'backup']
 
 function create(name: string, { files, links = {}, finish }: Untidy): void {
   const folder = join(scratch, 'class', name)
@@ -134,9 +167,9 @@ function create(name: string, { files, links = {}, finish }: Untidy): void {
 }
 
 let runCount = 0
-async function rowsOf(args: string): Promise<Record<string, string>[]> {
+async function rowsOf(args: string, levels = LEVELS): Promise<Record<string, string>[]> {
   const out = `out-${++runCount}`
-  await shell(`torus-lab grade ${args} --out ${out} ${LEVELS}`).ended
+  await shell(`torus-lab grade ${args} --out ${out} ${levels}`).ended
   const rows: Record<string, string>[] = parse(readFileSync(join(scratch, out, 'grades.csv')), {
     columns: true,
     bom: true
@@ -158,12 +191,47 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
   })
 
   test('are graded alone', () =>
-    expect(alone).toMatchObject(NAMES.map((submission) => ({ submission, score: '1', status: 'graded' }))))
-
-  test('name an archive that was not graded', () =>
-    expect(alone.find((row) => row['submission'] === 'backup')?.['remarks']).toContain(
-      'nothing in backup.zip, cut.zip'
+    expect(alone.map(({ submission, score, status }) => [submission, score, status])).toEqual(
+      NAMES.map((name) => [name, '1', DOUBTED.includes(name) ? 'needs attention' : 'graded'])
     ))
+
+  test.each([
+    ['backup', 'backup.zip, cut.zip'],
+    ['archive-in-a-subfolder', 'submit/final.zip'],
+    ['unsupported-archive', 'logs.7z']
+  ])('name the archives of %s that were not graded', (name, archives) =>
+    expect(alone.find((row) => row['submission'] === name)?.['remarks']).toContain(`nothing in ${archives}`)
+  )
+
+  test('need attention for an archive only if they lose points, whatever the command names', async () => {
+    const files = { 'final.zip': zip({ 'node.py': NODE }) }
+    create('../zipped/fails', { files: { ...files, 'node.py': BROKEN } })
+    create('../zipped/passes', { files: { ...files, 'node.py': NODE } })
+    for (const [program, subject] of [
+      ['', 'node.py'],
+      [`--program "${PYTHON} -m node"`, 'The program']
+    ])
+      expect(await rowsOf(`zipped/* ${program} --no-isolate`, `--levels "${STORE}"`)).toMatchObject([
+        { status: 'needs attention', remarks: expect.stringMatching(`^${subject} lost points.*: final.zip`) },
+        { status: 'graded', score: '1' }
+      ])
+  })
+
+  test('need attention if they fail without their virtual environment', async () => {
+    const files = { ...PLAIN, ...environment('.venv'), '.venv/lib/python3.11/site-packages/extra.py': '' }
+    const lazy = NODE.replace('node.store[body["key"]] = ', 'import extra; node.store[body["key"]] = ')
+    create('../needy/activates', { files: { ...files, ...runs('node.py', '. .venv/bin/activate') } })
+    create('../needy/imports', { files: { ...files, ...importing('extra') } })
+    create('../needy/imports-later', { files: { ...files, 'node.py': lazy } })
+    create('../needy/wrong', { files: { ...files, 'node.py': BROKEN } })
+    for (const program of ['', '--program "sh run.sh"'])
+      expect(await rowsOf(`needy/* ${program} --no-isolate`)).toMatchObject([
+        { status: 'needs attention', remarks: expect.stringContaining('did not start') },
+        { status: 'needs attention', remarks: expect.stringContaining('did not start') },
+        { status: 'needs attention', remarks: expect.stringContaining('may need a package of .venv') },
+        { status: 'graded', score: '0' }
+      ])
+  })
 
   test('run a script without a `#!` line, and need attention if they fail for a link that leads outside', async () => {
     const lazy = NODE.replace('node.store[body["key"]] = ', '__import__("util"); node.store[body["key"]] = ')

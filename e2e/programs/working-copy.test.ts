@@ -3,7 +3,9 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync,
 import { statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { copyFolder } from '../../src/main/programs/grading/folder-copy'
 import { Users } from '../../src/main/programs/grading/isolation'
+import { defaultRecipes, locate } from '../../src/main/programs/grading/locate'
 import { folderOf, fresh, prepareClass, tgz, zip } from './classes'
 import { folderWith, lacks, reference, ROOT, scratch, shell } from './testing'
 
@@ -46,6 +48,40 @@ test('a repaired script keeps its time, and a file of an archive gets a new one'
   expect(statSync(join(bob!.root, 'bob.tgz.unpacked/run.sh')).mtime.getFullYear()).toBeGreaterThan(2020)
 })
 
+test('the binaries of an archive are older than its other files, in any order', async () => {
+  const [binary, report] = ['\u007fELF\u0002\u0001\u0001\0', '%PDF-1.7\n\0']
+  const files = { 'a.o': binary, 'node.c': '', 'node.py': '', 'report.pdf': report, 'z/node': binary }
+  const entries = Object.entries(files).map(([name, text]): [{ name: string }, string] => [{ name }, text])
+  for (const { name, root } of await prepareClass(
+    folderOf({ 'ada.zip': zip(files), 'bob.tgz': await tgz(...entries) })
+  )) {
+    const folder = join(root, name === 'ada' ? 'ada.zip.unpacked' : 'bob.tgz.unpacked')
+    const isOld = (file: string): boolean => statSync(join(folder, file)).mtime < LONG_AGO
+    expect(Object.keys(files).filter(isOld)).toEqual(['a.o', 'z/node'])
+  }
+})
+
+test.skipIf(lacks('python3') || lacks('make'))(
+  "an archive's binary is made again, or runs if it is alone",
+  async () => {
+    // A shell does not read beyond `exec`, so the null byte only makes the script a binary.
+    const binary = (file: string): string => `#!/bin/sh\nexec python3 ${file}\n\0`
+    const stale = { Makefile: 'node: main.src\n\tcp main.src node\n', 'main.src': binary('node.txt').slice(0, -1) }
+    // Writing these takes longer than a tick of the file system's clock.
+    const between = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`more/${i}`, '']))
+    const folder = folderOf({
+      'ada.tgz': await tgz(
+        ...Object.entries({ ...stale, ...between, 'node.txt': NODE, node: binary('gone.py') }).map(
+          ([name, text]): [{ name: string }, string] => [{ name }, text]
+        )
+      ),
+      'bob.zip': zip({ Makefile: 'node:\n\tfalse\n', node: binary('node.txt'), 'node.txt': NODE })
+    })
+    const { output } = await grade(`--class ${folder} --build make --program ./node --no-isolate --out binary-out`)
+    expect(output.match(/: 1 of 1$/gm)).toHaveLength(2)
+  }
+)
+
 describe.skipIf(process.platform === 'win32')('links', () => {
   const SCRIPT = 'echo outside\r\n'
 
@@ -74,6 +110,15 @@ describe.skipIf(process.platform === 'win32')('links', () => {
     symlinkSync('given/start.py', join(folder, 'ada/node.py'))
     const [ada] = await prepareClass(folder)
     expect([ada!.text, readFileSync(join(ada!.root, 'given/start.py'), 'utf8')]).toEqual([NODE, starter])
+  })
+
+  test('show that a program is read before its new name is removed, which is the same file where case is ignored', () => {
+    const root = folderOf({ 'node.py': NODE })
+    chmodSync(join(root, 'node.py'), 0o700)
+    symlinkSync('node.py', join(root, 'Node (1).py'))
+    expect(locate(root, ['Node (1).py'], defaultRecipes()).remarks).toEqual(['Node (1).py was graded as node.py.'])
+    expect(readFileSync(join(root, 'node.py'), 'utf8')).toBe(NODE)
+    expect(statSync(join(root, 'node.py')).mode & 0o777).toBe(0o700)
   })
 
   test.skipIf(!IS_ROOT)("do not pass their targets to a submission's user", () => {
@@ -122,7 +167,14 @@ test('the interpreter and packages of a virtual environment of any name are not 
   const environment = Object.fromEntries(parts.map((part) => [`ada/env/${part}`, '']))
   const [ada] = await prepareClass(folderOf({ 'ada/node.py': '', ...environment, 'bob/node.py': '' }))
   const files = readdirSync(ada!.root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-  expect(files.map(({ name }) => name).sort()).toEqual(['node.py', 'pyvenv.cfg'])
+  expect(files.map(({ name }) => name).sort()).toEqual(['activate', 'node.py', 'pyvenv.cfg'])
+})
+
+test('a copy lacks all of `venv` and `.venv`, unless such a folder is no virtual environment', async () => {
+  const root = join(fresh(), 'files')
+  const files = { '.venv/pyvenv.cfg': '', 'a/venv/pyvenv.cfg': '', 'a/venv/bin/activate': '', 'venv/node.py': '' }
+  expect(await copyFolder(folderOf(files), root, true)).toMatchObject({ files: ['venv/node.py'] })
+  expect(['.venv', 'a/venv'].filter((name) => existsSync(join(root, name)))).toEqual([])
 })
 
 describe.skipIf(lacks('python3'))('a program', () => {

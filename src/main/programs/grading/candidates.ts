@@ -94,6 +94,13 @@ export class Sources {
     )
   }
 
+  /** Whether Python code has `name` in it, in whichever form it stores accents. Comments do not count. */
+  pythonMentions(name: string): boolean {
+    return this.#sources.some(
+      (file) => typeOf(file) === '.py' && withoutComments(this.#textOf(file)).normalize().includes(name.normalize())
+    )
+  }
+
   /** The student's nodes other than `used`, without the modules that one of them imports. */
   programs(used: ReadonlySet<string> = new Set()): string[] {
     const all = this.#sources.filter((file) => !used.has(file) && this.#mayBeNode(file, used))

@@ -6,7 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 import { isLitter, MAX_SUBMISSION_ENTRIES } from './entries'
 import { isForeignFolder } from './locate'
 
-const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\/(python|pip|activate)[\d.]*(\.\w+)?)$/i
+const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\/(python|pip)[\d.]*(\.\w+)?)$/i
 
 /** The paths have `/` between their parts. */
 export interface Copy {
@@ -17,6 +17,8 @@ export interface Copy {
   readonly links: ReadonlyMap<string, string>
   /** The links that were left out, because they lead outside. */
   readonly outsideLinks: readonly string[]
+  /** The virtual environments, whose interpreters and packages were left out. */
+  readonly environments: readonly string[]
 }
 
 /**
@@ -28,10 +30,14 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   const copied = new Map<string, Stats>()
   const redirected = new Map<string, string>()
   const outsideLinks: string[] = []
+  const environments: string[] = []
   const links = new Map<string, string>()
   const filter = (from: string): boolean => {
     const name = relative(top, from)
-    if (name !== '' && !keepsLitter && isLitter(basename(from))) return false
+    const isEnvironment = name !== '' && existsSync(join(from, 'pyvenv.cfg')) && !isLink(from)
+    if (isEnvironment) environments.push(withSlashes(name))
+    // A script may test for `venv` or `.venv`, and must not find half of it.
+    if (name !== '' && (isEnvironment || !keepsLitter) && isLitter(basename(from))) return false
     const stats = name === '' ? statSync(top) : statsToCopy(top, from)
     if (stats === null) {
       if (isLink(from) && !isEnvironmentPart(top, from)) outsideLinks.push(withSlashes(name))
@@ -51,7 +57,7 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
   const files = [...copied].flatMap(([name, stats]) => (stats.isFile() ? withSlashes(name) : []))
   const folders = [...copied].flatMap(([name, stats]) => (stats.isDirectory() && name !== '' ? withSlashes(name) : []))
-  return { files, folders, links, outsideLinks }
+  return { files, folders, links, outsideLinks, environments }
 }
 
 /** On Windows, only a junction needs no privilege. */

@@ -214,36 +214,38 @@ export class Grader {
     if (start?.rule === 'missing') return this.#whyMissing(`The program did not start. ${start.text}`)
     if (start !== undefined) return `The program did not start.${note} ${start.text}`
     if (compile !== undefined && note !== '') return `A file of the program did not compile.${note} ${compile.text}`
-    const { outsideLinks = [], namedLinks = [] } = this.#prepared ?? {}
-    const link = passesAll(this.#results)
-      ? undefined
-      : (outsideLinks.find((path) => this.#failsToFind(path)) ?? namedLinks[0])
+    if (this.#prepared === null || passesAll(this.#results)) return null
+    const { outsideLinks, namedLinks, environments, mayLackCode } = this.#prepared
+    const link = outsideLinks.find((path) => this.#failsToFind(path)) ?? namedLinks[0]
     if (link !== undefined)
       return `The program may need ${link}, which was not copied: the link leads outside its folder.`
-    const mayLackFile = this.#prepared?.mayLackCode === true && !passesAll(this.#results)
-    return mayLackFile ? 'The program failed a level, and not all of its files were unpacked.' : null
+    if (environments.length > 0 && this.#notFoundErrors().length > 0)
+      return `The program may need a package of ${fileList(environments)}, but virtual environments are not copied.`
+    return mayLackCode ? 'The program failed a level, and not all of its files were unpacked.' : null
+  }
+
+  /** The lines of the program's errors that say that a file or a module is missing. */
+  #notFoundErrors(): string[] {
+    const texts = this.#results.flatMap(({ failure }) =>
+      failure === null ? [] : [failure.text, failure.step?.stderr ?? '']
+    )
+    return texts.flatMap((text) => text.match(/^.*(No module named|Cannot (find|import)|No such file).*/gim) ?? [])
   }
 
   /** Whether a failure says that the file or its module is missing. */
   #failsToFind(path: string): boolean {
     const { base, name } = posix.parse(path)
-    const texts = this.#results.flatMap(({ failure }) =>
-      failure === null ? [] : [failure.text, failure.step?.stderr ?? '']
-    )
-    const errors = texts.flatMap(
-      (text) => text.match(/^.*(No module named|Cannot (find|import)|No such file).*/gim) ?? []
-    )
     // A module is named without its type. Only quoted words count, because a line may start with the program's name.
     const modulesIn = (error: string): string[] =>
       (error.match(QUOTED_WORD) ?? []).flatMap((word) => word.split(/[/\\.]/))
-    return errors.some((error) => error.includes(base) || modulesIn(error).includes(name))
+    return this.#notFoundErrors().some((error) => error.includes(base) || modulesIn(error).includes(name))
   }
 
   /** Another of the student's programs might have earned the points that this one lost. */
   #doubtAboutChoice(): string | null {
     const { file, unused = [] } = this.#program ?? {}
     if (unused.length === 0 || passesAll(this.#results)) return null
-    return `${file} lost points, and the submission has another program that was not graded: ${fileList(unused)}.`
+    return `${file ?? 'The program'} lost points, and the submission has another program that was not graded: ${fileList(unused)}.`
   }
 
   #startFailure(): LevelFailure | undefined {

@@ -1,8 +1,7 @@
 /** Finds the program in an unpacked submission: the folder to run in, and the command if the teacher gave none. */
-import { type Dirent, existsSync, readdirSync, rmSync } from 'node:fs'
+import { type Dirent, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { isAbsolute, join, posix } from 'node:path'
 import { starterOf } from '../../../shared/programs/starters'
-import { copyFileContent } from '../../util/copy-files'
 import { hiddenCause } from '../exit-cause'
 import { wordsOf } from '../launch'
 import { plainName, Sources } from './candidates'
@@ -110,9 +109,12 @@ export function locate(root: string, saved: readonly string[], recipes: readonly
     // The copy would replace a starter that the program imports as a module.
     if (!sources.usedBy([guess.file]).has(target) || !starters.includes(target)) {
       const found = located(guess, [], ` as ${name}`)
+      const [from, to] = [pathBelow(root, guess.file), pathBelow(root, target)]
+      // Where file names ignore case, removing `node.py` removes `Node.py`.
+      const [bytes, { mode }] = [readFileSync(from), statSync(from)]
       // The name may be a link, whose target must not change.
-      rmSync(pathBelow(root, target), { force: true })
-      copyFileContent(pathBelow(root, guess.file), pathBelow(root, target))
+      rmSync(to, { force: true })
+      writeFileSync(to, bytes, { mode })
       return found
     }
   }

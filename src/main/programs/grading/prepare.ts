@@ -5,7 +5,7 @@ import { dirname, join, posix } from 'node:path'
 import { copyFileContent } from '../../util/copy-files'
 import { composeAccents, needsComposedAccents } from './accents'
 import { Sources } from './candidates'
-import { type Entry, type FileEntry, isLitter, listZip, readEntry } from './entries'
+import { type Entry, type FileEntry, isArchive, isLitter, listZip, readEntry } from './entries'
 import { type Copy, copyFolder, ownFiles } from './folder-copy'
 import {
   CannotRun,
@@ -25,7 +25,7 @@ import { isPacked, pathBelow, Unpacker } from './unpack'
 
 const MAX_INNER_DOWNLOAD_BYTES = 2 ** 31
 const SHOWN_REMARKS = 5
-const NO_COPY: Copy = { files: [], folders: [], links: new Map(), outsideLinks: [] }
+const NO_COPY: Copy = { files: [], folders: [], links: new Map(), outsideLinks: [], environments: [] }
 
 export interface Prepared {
   /** The program, or why there is none to run. */
@@ -40,6 +40,8 @@ export interface Prepared {
   readonly outsideLinks: readonly string[]
   /** Those of them whose names are in the code. */
   readonly namedLinks: readonly string[]
+  /** The virtual environments whose packages the copy lacks. */
+  readonly environments: readonly string[]
 }
 
 /** Fills the new folder `root`. `ready` is the recipe that the submission's folder can run as it is, and so the copy too. */
@@ -55,10 +57,10 @@ export async function prepare(
   const commands = recipes.map(({ command, build = '' }) => `${build}\n${command}`)
   const { entries, aliases, superseded, remarks } = await restoreNames(uploads, commands)
   const copy = folder === null ? NO_COPY : await copyFolder(folder, root, ready !== null)
-  const { files: copied, outsideLinks } = copy
+  const { files: copied, outsideLinks, environments } = copy
   const repaired = repairAll(copied.filter((file) => !file.split('/').some(isLitter)).sort())
   const own = folder === null ? [] : composeAccents(root, copy, commands)
-  // Beside a student's program, an archive is a backup or data. In a download, it may be a later upload.
+  // An archive beside a student's program stays closed, except in a download, where it may be a later upload.
   const hasUploadedArchive = student !== null && own.some(isPacked)
   const inPlace = ready === null || hasUploadedArchive ? null : locateInPlace(root, own, ready)
   const unpacker = new Unpacker(root, own)
@@ -93,22 +95,24 @@ export async function prepare(
     ),
     ...(typeof program === 'string' ? [] : program.remarks)
   ]
-  const withEarlierVersions = ({ file, unused, ...located }: Located): Located => {
+  const withOtherVersions = ({ file, unused, ...located }: Located): Located => {
     const holdsFile = ({ name }: { name: string }): boolean =>
       file === name || file?.startsWith(`${name}.unpacked/`) === true
     const uploads = superseded.filter(holdsFile).map(({ upload }) => `the earlier upload ${upload}`)
     const twin = file !== null && repeated.has(file) ? ['another file of the same name'] : []
-    return { ...located, file: file && shown(file), unused: [...unused.map(shown), ...uploads, ...twin] }
+    const unopened = unpacks ? [] : own.filter(isArchive)
+    return { ...located, file: file && shown(file), unused: [...unused.map(shown), ...uploads, ...twin, ...unopened] }
   }
   const sources = new Sources(root, own, [])
   return {
-    program: typeof program === 'string' ? shown(program) : withEarlierVersions(program),
+    program: typeof program === 'string' ? shown(program) : withOtherVersions(program),
     files: [...found].map(shown),
     remarks: all.map(shown),
     firstError: errors.map(shown)[0],
     mayLackCode,
     outsideLinks,
-    namedLinks: outsideLinks.filter((link) => sources.codeMentions(posix.basename(link)))
+    namedLinks: outsideLinks.filter((link) => sources.codeMentions(posix.basename(link))),
+    environments
   }
 }
 
@@ -120,8 +124,16 @@ export async function inspect(folder: string, recipe: Recipe): Promise<Prepared 
   if (program === null || needsComposedAccents(folder, files, sources)) return null
   const used = program.file === null ? [] : sources.usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
-  const remarks = [...archiveRemarks(files), ...program.remarks]
-  return { program, files, remarks, firstError: undefined, mayLackCode: false, outsideLinks: [], namedLinks: [] }
+  return {
+    program: { ...program, unused: [...program.unused, ...files.filter(isArchive)] },
+    files,
+    remarks: [...archiveRemarks(files), ...program.remarks],
+    firstError: undefined,
+    mayLackCode: false,
+    outsideLinks: [],
+    namedLinks: [],
+    environments: []
+  }
 }
 
 /** Lists a zip archive that may hold a class. One inside another archive is first copied to `copy`. */
@@ -134,7 +146,7 @@ export async function listArchive(entry: FileEntry, copy: string): Promise<Entry
 
 /** Such an archive may be the student's final version. */
 function archiveRemarks(files: readonly string[]): string[] {
-  const archives = files.filter((file) => !file.includes('/') && isPacked(file))
+  const archives = files.filter(isPacked)
   return archives.length === 0 ? [] : [`The folder has a program, so nothing in ${fileList(archives)} was graded.`]
 }
 

@@ -20,7 +20,7 @@ export const needsRepair = (path: string): boolean => repairOf(path)?.isShell ==
 export function repair(path: string, isRun: boolean): boolean {
   const stats = lstatSync(path)
   if (!stats.isFile()) return false
-  const start = startOf(path)
+  const start = startOf(path, 8)
   // A shell also runs a script without a `#!` line.
   const isCommand = isRun || extname(path) === '' || SHELL_NAME.test(path)
   if (!isCommand && !EXECUTABLE_STARTS.some((one) => start.startsWith(one))) return false
@@ -41,8 +41,9 @@ function repairOf(path: string): { text: string; isShell: boolean } | null {
   return text === original || text.includes('\0') || !(isShell || text.startsWith('#!')) ? null : { text, isShell }
 }
 
-function startOf(path: string): string {
-  const bytes = Buffer.alloc(8)
+/** The first bytes of a file, one character each, without a byte order mark. */
+export function startOf(path: string, length: number): string {
+  const bytes = Buffer.alloc(length)
   const file = openSync(path, 'r')
   try {
     return bytes.toString('latin1', 0, readSync(file, bytes)).replace(BYTE_ORDER_MARK, '')

@@ -1,7 +1,7 @@
 /** Writes a download's files into a working folder and unpacks archives. It creates only files and folders, never links. */
 import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
@@ -23,6 +23,7 @@ import {
   readEntry,
   reasonOf
 } from './entries'
+import { startOf } from './repairs'
 
 export const UNPACK_LIMITS = { bytes: 256 * 2 ** 20, entries: MAX_SUBMISSION_ENTRIES, nestedArchives: 3 }
 
@@ -34,6 +35,12 @@ export const isPacked = (name: string): boolean => isArchive(name) || UNSUPPORTE
 const MAX_NAME_CHARS = 255
 /** Skipping an entry of a tar archive means inflating it, so it may hold only this multiple of the size limit. */
 const TAR_SKIP_FACTOR = 8
+
+/** Before all other files of an archive, so that `make` rebuilds a binary. It may be outdated, or for another system. */
+const BINARY_TIME = new Date('1981-01-01')
+
+/** Git's test for a binary file. A report is left as it is, because this machine may lack the tool that makes it. */
+const isBinary = (path: string): boolean => !isDocument(basename(path)) && startOf(path, 8000).includes('\0')
 
 /** A name that every system accepts as one part of a path. */
 export function safeName(name: string): string {
@@ -92,7 +99,7 @@ export class Unpacker {
         if (entry.path !== undefined && leavesFolder(entry.path)) throw new Error('it is a link that leaves its folder')
         if (entry.kind === 'file') {
           await this.#addFile(parts, entry.bytes, readEntry(entry), depth)
-          // `make` compares times. Those in an archive are not restored, because its binaries may be for another system.
+          // A file on the disk keeps its time, because `make` compares times.
           if (typeof entry.source !== 'string') return
           const { atime, mtime } = statSync(entry.source)
           return utimesSync(this.#pathOf(parts), atime, mtime)
@@ -176,6 +183,7 @@ export class Unpacker {
       const isSame = isRepeated && readFileSync(path).equals(readFileSync(partial))
       if (isRepeated && !isSame) this.repeated.add(parts.join('/'))
       renameOver(partial, path)
+      if (isBinary(path)) utimesSync(path, new Date(), BINARY_TIME)
       this.saved.add(parts.join('/'))
       return !isSame
     } finally {
