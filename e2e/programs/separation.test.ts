@@ -143,6 +143,22 @@ describe.skipIf(lacks('python3'))('a folder of grades', () => {
     expect(JSON.parse(read('modes/old/results.json'))).toMatchObject({ score: 1 })
   })
 
+  test("that exists gets private files, but a replaced file keeps its mode, and Gradescope's is as any other", async () => {
+    addStudent('files/ada')
+    const out = join(scratch, 'files/out')
+    mkdirSync(join(out, 'ada'), { recursive: true })
+    writeFileSync(join(out, 'other.json'), '')
+    const run = () => grade('files/ada --out files/out --gradescope files/out/results.json')
+    const modes = () =>
+      ['grades.csv', 'junit.xml', 'index.html', 'ada/index.html'].map((name) => modeOf(`files/out/${name}`))
+    expect((await run()).output).not.toContain('Only root')
+    expect(modes()).toEqual([0o600, 0o600, 0o600, 0o600])
+    expect(modeOf('files/out/results.json')).toBe(modeOf('files/out/other.json'))
+    chmodSync(join(out, 'grades.csv'), 0o640)
+    await run()
+    expect(modes()).toEqual([0o640, 0o600, 0o600, 0o600])
+  })
+
   test.skipIf(!IS_ROOT)('belongs to the user who called sudo, with all that each run writes', async () => {
     const SUDO = 'SUDO_UID=4321 SUDO_GID=4322'
     const ownersIn = (folder: string): string[] => {
@@ -152,12 +168,12 @@ describe.skipIf(lacks('python3'))('a folder of grades', () => {
     }
     for (const name of ['ada', 'bob']) folderWith(`sudo/${name}`, 'node.py', 'print("wrong")')
     for (const args of ['sudo/ada', 'sudo/* --no-isolate --gradebook canvas']) {
-      await grade(`${args} --out term/grades`, SUDO)
+      expect((await grade(`${args} --out term/grades`, SUDO)).output).not.toContain('Only root')
       expect(exists('term/grades/ada/level-1.torus.json')).toBe(true)
       expect(ownersIn('term')).toEqual(['4321:4322'])
     }
     mkdirSync(join(scratch, 'of-root'))
-    await grade('sudo/ada --out of-root', SUDO)
+    expect((await grade('sudo/ada --out of-root', SUDO)).output).toContain('Only root can read the grades in of-root.')
     expect(ownersIn('of-root')).toEqual(['0:0'])
   })
 })

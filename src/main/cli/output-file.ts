@@ -9,9 +9,10 @@ import { oneLine, printLine } from './terminal'
 
 /**
  * Replaces a file with `text`, or removes it if `text` is null. Two kinds of file get a free `.old` name instead: a CSV
- * table that would change, since the user may have edited it, and a page that does not match `ownPage`. Throws FileError.
+ * table that would change, since the user may have edited it, and a page that does not match `ownPage`. With `isPrivate`,
+ * only the user can read a new file. Throws FileError.
  */
-export function writeOutput(file: string, text: string | null, ownPage?: RegExp): void {
+export function writeOutput(file: string, text: string | null, ownPage?: RegExp, { isPrivate = false } = {}): void {
   const before = existsSync(file) ? statSync(file) : null
   const needsBackup = before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage)
   const old = needsBackup ? freeOldName(file) : null
@@ -24,7 +25,7 @@ export function writeOutput(file: string, text: string | null, ownPage?: RegExp)
     throw writeError(table === null ? file : (old ?? file), cause)
   }
   if (old !== null) printLine(backupNotice(file, old))
-  if (text !== null) writeNamed(file, text, { makesFolder: true })
+  if (text !== null) writeNamed(file, text, { makesFolder: true, isPrivate })
 }
 
 /** Copies a file that is about to be replaced to a free `.old` name, and returns that; null if there is nothing to keep. */

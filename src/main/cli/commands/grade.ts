@@ -15,7 +15,7 @@ import {
 import { diskEntry, type Entry, isLitter, reasonOf } from '../../programs/grading/entries'
 import { type Graded, scoreOf, statusOf } from '../../programs/grading/graded'
 import { Grader, type Plan, removeScratch } from '../../programs/grading/grader'
-import { giveToCaller, makeGradesFolder } from '../../programs/grading/grades-folder'
+import { giveToCaller, isOnlyForRoot, makeGradesFolder } from '../../programs/grading/grades-folder'
 import { Users } from '../../programs/grading/isolation'
 import { FORMATS, type Layout, layoutOf } from '../../programs/grading/layout'
 import { defaultRecipes, filesOf, pathsOutsideCopy, type Recipe } from '../../programs/grading/locate'
@@ -68,6 +68,8 @@ const OPTIONS = {
 }
 type Options = Values<typeof OPTIONS>
 const BAR_CHARS = 24
+/** A folder that exists keeps its mode, so each file must keep other accounts out itself. */
+const PRIVATE = { isPrivate: true }
 
 export const gradeCommand = defineCommand({
   arguments: { '[DIR...]': 'the submissions, in place of --class' },
@@ -145,6 +147,8 @@ async function run(values: Options, ...given: string[]): Promise<number> {
     throw cause
   } finally {
     giveToCaller(outputs)
+    if (out !== undefined && outputs.some(isOnlyForRoot))
+      remark(oneLine(`Only root can read the grades in ${out}. Give them to your account with chown.`))
     removeScratch(scratch)
   }
 }
@@ -317,7 +321,7 @@ function lineOf(one: Graded): string {
 function writePage(out: string, one: Graded): void {
   try {
     makeGradesFolder(join(out, one.name))
-    writeOutput(join(out, one.name, 'index.html'), studentPage(one), STUDENT_PAGE)
+    writeOutput(join(out, one.name, 'index.html'), studentPage(one), STUDENT_PAGE, PRIVATE)
   } catch (cause) {
     remark(oneLine(`No page for ${one.name}: ${reasonOf(cause)}`))
   }
@@ -356,6 +360,6 @@ function writeClass(
   for (const note of notes) printLine(oneLine(note))
   files.set('index.html', classPage(graded, [...files.keys()], [...start.notes, ...notes]))
   for (const name of CLASS_FILES)
-    writeOutput(join(out, name), files.get(name) ?? null, name === 'index.html' ? CLASS_PAGE : undefined)
+    writeOutput(join(out, name), files.get(name) ?? null, name === 'index.html' ? CLASS_PAGE : undefined, PRIVATE)
   return [...files.keys()].map((name) => join(out, name))
 }

@@ -1,5 +1,5 @@
 /** Keeps a folder of grades from other accounts, but not from the teacher who runs `grade` through `sudo`. */
-import { existsSync, lchownSync, lstatSync, statSync } from 'node:fs'
+import { constants, existsSync, lchownSync, lstatSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { makePrivateFolders } from '../../util/make-folders'
 import { writeError } from '../../util/write-whole'
@@ -28,6 +28,14 @@ export function giveToCaller(paths: readonly string[]): void {
   if (caller === null) return
   for (const path of paths)
     if (existsSync(path) && lstatSync(path).uid === 0 && statSync(dirname(path)).uid === caller.uid) give(path, caller)
+}
+
+/** Whether root has written a file for someone who cannot read it: the caller of `sudo`, or the owner of its folder. */
+export function isOnlyForRoot(path: string): boolean {
+  if (process.getuid?.() !== 0 || !existsSync(path)) return false
+  const stats = statSync(path)
+  const isRoots = stats.isFile() && stats.uid === 0 && (stats.mode & (constants.S_IRGRP | constants.S_IROTH)) === 0
+  return isRoots && (sudoCaller() !== null || statSync(dirname(path)).uid !== 0)
 }
 
 function sudoCaller(): Owner | null {
