@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
 import { hiddenCause, isWindowsCommand } from '../../src/main/programs/exit-cause'
 import { environmentOf, tidyOutput } from '../../src/main/programs/launch'
-import { isPassedOn } from '../../src/main/programs/toolchain-variables'
+import { passedOn } from '../../src/main/programs/toolchain-variables'
 
 const folder = mkdtempSync(join(tmpdir(), 'torus launch-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -20,6 +20,23 @@ test("the teacher's settings of Python do not reach a program", () => {
   const own = { PYTHONUNBUFFERED: '1', PYTHONOPTIMIZE: '2', PYTHONWARNINGS: 'error', PYTHONHASHSEED: 'random' }
   expect(environmentOf('python3 node.py', own)).toEqual(environmentOf('python3 node.py', {}))
   expect(environmentOf('python3 node.py', { PYTHONPATH: 'lib' })).toMatchObject({ PYTHONPATH: 'lib' })
+})
+
+test.each(['FORCE_COLOR', 'PYTHON_COLORS'])('%s does not put escape codes into the errors of a program', (name) =>
+  expect(environmentOf('python3 node.py', { [name]: '1' })).not.toHaveProperty(name)
+)
+
+test.each([
+  ['HTTPS_PROXY', 'http://ada:secret@proxy:3128', 'http://proxy:3128'],
+  ['http_proxy', 'ada:secret@proxy:3128', 'proxy:3128'],
+  ['all_proxy', 'socks5h://ada@uni.edu:s/e,c@ret@[::1]:1080/', 'socks5h://[::1]:1080/'],
+  ['HTTP_PROXY', 'http://proxy:3128', 'http://proxy:3128'],
+  ['GOPROXY', 'https://a:b@one/go,token@two|https://c:d@e@three,direct', 'https://one/go,two|https://three,direct'],
+  ['GOPROXY', 'https://one/@course,file:///home/a@b/go', 'https://one/@course,file:///home/a@b/go'],
+  ['GOPATH', '/home/ada@uni.edu/go', '/home/ada@uni.edu/go']
+])('a graded program gets %s=%s without credentials, unless --env names it', (name, value, passed) => {
+  const valueWith = (variables?: string[]) => environmentOf('./node', { [name]: value }, variables)[name]
+  expect([valueWith([]), valueWith([name]), valueWith()]).toEqual([passed, value, value])
 })
 
 test.each([
@@ -49,8 +66,9 @@ test("a graded program gets Windows' own variables, in any case", () => {
     'ProgramFiles(x86)',
     'course'
   ]
-  expect(names.filter((name) => !isPassedOn(name, ['COURSE'], 'win32'))).toEqual([])
-  expect(isPassedOn('course', ['COURSE'], 'linux')).toBe(false)
+  const own = Object.fromEntries(names.map((name) => [name, 'a@b']))
+  expect(passedOn({ ...own, Https_Proxy: 'a@b' }, ['COURSE'], 'win32')).toEqual({ ...own, Https_Proxy: 'b' })
+  expect(passedOn({ course: '' }, ['COURSE'], 'linux')).toEqual({})
 })
 
 test('a mistyped command is recognized without the message of cmd.exe', () => {

@@ -3,7 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { homedir } from 'node:os'
 import { dirname, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { isPassedOn } from './toolchain-variables'
+import { passedOn } from './toolchain-variables'
 
 /** What to run. It must come from the command line, never from a file, a link or an API call. */
 export interface Program {
@@ -28,9 +28,12 @@ const SHADOW_MAP = /^Shadow byte.*\r?\n(?:(?: {2}|=>).*\r?\n)*/gm
 /** No core files. If the machine runs out of memory, the kernel kills a program before it kills the lab. */
 const LINUX_SETUP = 'ulimit -c 0; echo 1000 2>/dev/null >/proc/self/oom_score_adj; '
 
-/** The lab's secrets, and the settings that would make a program pass on one machine and fail on another. */
+/**
+ * The lab's secrets, the settings that would make a program pass on one machine and fail on another, and those that put
+ * escape codes into its errors.
+ */
 const WITHHELD =
-  /^(TORUS_|(ELECTRON_RUN_AS_NODE|PYTHON(UNBUFFERED|OPTIMIZE|WARNINGS|DEVMODE|INSPECT|SAFEPATH|ASYNCIODEBUG))$)/i
+  /^(TORUS_|(ELECTRON_RUN_AS_NODE|FORCE_COLOR|PYTHON(_COLORS|UNBUFFERED|OPTIMIZE|WARNINGS|DEVMODE|INSPECT|SAFEPATH|ASYNCIODEBUG))$)/i
 
 /** The words of a command, without their quotes. */
 export const wordsOf = (command: string): string[] =>
@@ -38,9 +41,10 @@ export const wordsOf = (command: string): string[] =>
 
 /** The variables of a program: those of the lab that it may have (see `Program`), with UTF-8 for Python and Java. */
 export function environmentOf(command: string, own = process.env, variables?: readonly string[]): NodeJS.ProcessEnv {
-  const isInherited = (name: string): boolean =>
-    variables === undefined ? !WITHHELD.test(name) : isPassedOn(name, variables)
-  const inherited = Object.fromEntries(Object.entries(own).filter(([name]) => isInherited(name)))
+  const inherited =
+    variables === undefined
+      ? Object.fromEntries(Object.entries(own).filter(([name]) => !WITHHELD.test(name)))
+      : passedOn(own, variables)
   const [first = '', ...others] = wordsOf(command.toLowerCase())
   // cmd.exe searches the current folder first, so `node node.js` would open node.js with the Windows Script Host.
   const extensions = own['PATHEXT']?.split(';').filter((one) => !others.includes(first + one.toLowerCase()))

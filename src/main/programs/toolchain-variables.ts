@@ -27,8 +27,25 @@ const NAMES = {
 }
 const TOOLCHAINS = Object.values(NAMES).flatMap((names) => names.split(/\s+/))
 
-/** Whether a variable is one that toolchains need, or one of `extra`. Windows ignores the case of names. */
-export function isPassedOn(name: string, extra: readonly string[], platform = process.platform): boolean {
+/** The variables of `own` that toolchains need, and `extra` unchanged. Windows ignores the case of names. */
+export function passedOn(
+  own: NodeJS.ProcessEnv,
+  extra: readonly string[],
+  platform = process.platform
+): NodeJS.ProcessEnv {
   const keyOf = (text: string): string => (platform === 'win32' ? text.toUpperCase() : text)
-  return [...TOOLCHAINS, ...extra].some((one) => keyOf(one) === keyOf(name))
+  const passed: NodeJS.ProcessEnv = {}
+  for (const [name, value = ''] of Object.entries(own)) {
+    const isName = (one: string): boolean => keyOf(one) === keyOf(name)
+    if (extra.some(isName)) passed[name] = value
+    else if (TOOLCHAINS.some(isName)) passed[name] = withoutCredentials(name, value)
+  }
+  return passed
+}
+
+/** `URL` does not fit: tools accept an address without a scheme, and a password with characters that are not escaped. */
+function withoutCredentials(name: string, value: string): string {
+  if (/^(https?|all)_proxy$/i.test(name)) return value.replace(/^(\w+:\/\/)?.*@/s, '$1')
+  // This is a list of addresses, whose paths may have an `@`.
+  return /^goproxy$/i.test(name) ? value.replaceAll(/(^|[,|]|\/\/)[^/,|]*@/g, '$1') : value
 }
