@@ -296,6 +296,22 @@ async def hand_over():`
     ]
   ),
   wrong(
+    8,
+    'merges the keys of a node that leaves before a call, and adds them after it',
+    /was written later.* The handlers involved are .*`get`, `leave`, `predecessor_leaves`/,
+    [
+      '    node.store.update(body["entries"])\n',
+      '    merged = {**node.store, **body["entries"]}\n    await call(node.predecessor, "ping")\n    node.store.update(merged)\n'
+    ]
+  ),
+  wrong(
+    8,
+    'keeps its old values when a node that leaves returns their keys',
+    /was written later.* left .* The handlers involved are .*`leave`, `predecessor_leaves`/,
+    ['node.store.update(body["entries"])', 'node.store = {**body["entries"], **node.store}'],
+    ['node.store.pop(key, None)\n', 'pass\n']
+  ),
+  wrong(
     9,
     'ignores a delete while it has no predecessor',
     /although it was deleted\. .* acknowledged the delete while it had no predecessor/,

@@ -25,6 +25,7 @@ const SAMPLE = [
   'gives no keys to a joining node while its predecessor is unknown',
   'forwards reads to its successor instead of taking its keys',
   'merges the keys of a node that leaves before a call, and stores them after it',
+  'merges the keys of a node that leaves before a call, and adds them after it',
   'ignores a delete while it has no predecessor',
   'acknowledges a delete that failed',
   'hands over the record of a delete that a write has undone',

@@ -10,6 +10,8 @@ export type Finding = Omit<LevelFailure, 'step' | 'earlier'> & {
   step: Step | undefined
   /** The handlers to name. Default: those at both ends of the step's message. */
   handlers?: readonly string[]
+  /** The lab times between which the mistake was made. Default: the time of the step. */
+  period?: readonly [fromMs: number, toMs: number]
 }
 
 /** Why a key has the wrong value. It continues the sentence that describes the read. */

@@ -1,6 +1,6 @@
 /** Names the handlers that a failure involves. In the starters, a handler has the name of its message. */
 import { type Evidence, senderOf } from '../judge/evidence'
-import { isReply } from '../protocol'
+import { CLIENT, isReply } from '../protocol'
 import type { Step } from '../ring'
 import type { Finding } from './finding'
 import { code } from './words'
@@ -46,11 +46,23 @@ function stepOfHandOver(evidence: Evidence, { rule, step, nodes: [holder = ''] }
   return evidence.stepsOf(holder).find(({ after }) => after?.predecessor === step.node)
 }
 
-export function withHandlers(evidence: Evidence, { handlers, ...finding }: Finding): Finding {
+/** The handlers of the leaves in progress in a period. They may change a node's store without a message that shows it. */
+function handlersOfLeaves({ steps }: Evidence, [fromMs, toMs]: readonly [number, number]): string[] {
+  const leaves = steps.flatMap(({ received, call }) =>
+    received.src === CLIENT && received.body.type === 'leave' ? (call ?? []) : []
+  )
+  return leaves
+    .filter(({ startedMs, endedMs = Infinity }) => startedMs <= toMs && fromMs <= endedMs)
+    .flatMap(({ trace }) => trace.steps.map(handlerOf))
+}
+
+export function withHandlers(evidence: Evidence, { handlers, period, ...finding }: Finding): Finding {
   const { rule, step } = finding
   if (step === undefined || WITHOUT_HANDLER.includes(rule) || handlers?.length === 0) return finding
   // Before its first message, a program has run no handler.
   if (evidence.node(step.node).process.chars === 0) return finding
-  const own = LOCAL.includes(rule) ? [handlerOf(step)] : handlersOf(stepOfHandOver(evidence, finding) ?? step)
-  return { ...finding, text: `${finding.text} ${involvedText(handlers ?? own)}` }
+  const isLocal = LOCAL.includes(rule)
+  const own = handlers ?? (isLocal ? [handlerOf(step)] : handlersOf(stepOfHandOver(evidence, finding) ?? step))
+  const ofLeaves = isLocal ? [] : handlersOfLeaves(evidence, period ?? [step.atMs, step.atMs])
+  return { ...finding, text: `${finding.text} ${involvedText([...own, ...ofLeaves])}` }
 }

@@ -44,6 +44,12 @@ export function historyOf(evidence: Evidence, read: ClientRequest, change: Clien
   }
 }
 
+/** The lab times between which the key went wrong. */
+export const periodOf = ({ lastRight }: KeyHistory, read: ClientRequest): [number, number] => [
+  lastRight.call.startedMs,
+  endOf(read)
+]
+
 function ownerChanges(evidence: Evidence, since: ClientRequest, untilMs: number): OwnerChange[] {
   const lifetimes = [...evidence.ring.nodes.values()].map(({ id, startedAtMs, sinceMs }) => {
     return { id, startMs: startedAtMs, endMs: evidence.isLive(id) ? Infinity : sinceMs }

@@ -7,7 +7,7 @@ import type { ViolationOf } from '../judge/violation'
 import { isForKey } from '../hold'
 import type { Call, Step } from '../ring'
 import { causeIn, firstAttempt, requestFailure } from './calls'
-import { historyOf, historyText, type KeyHistory } from './key-history'
+import { historyOf, historyText, type KeyHistory, periodOf } from './key-history'
 import { CLEAN_UP_HINT, MOVE_HINT, moved, movesOf, notHandedOver } from './hand-overs'
 import { handlersOf } from './handlers'
 import { deniedKey, droppedKey, ignoredChange, KEEP_HINT } from './lost-keys'
@@ -111,7 +111,8 @@ function notDeleted(evidence: Evidence, read: ClientRequest, deletion: ClientReq
   const { key, owner } = read
   const server = servedBy(read)?.node ?? owner
   const opening = `Read through ${read.call.message.dest}, ${nameOf(read)} is ${quoted(valueOf(read))}, although it was deleted.`
-  const found = { rule: 'key-not-deleted', nodes: [...new Set([server, owner])] }
+  const history = historyOf(evidence, read, deletion)
+  const found = { rule: 'key-not-deleted', nodes: [...new Set([server, owner])], period: periodOf(history, read) }
   const mixUp = otherKeyIn(evidence, deletion)
   if (mixUp !== null) return { ...found, step: undefined, ...mixUp, text: `${opening} ${mixUp.text}` }
   if (!reaches(deletion, deletion.owner))
@@ -124,7 +125,6 @@ function notDeleted(evidence: Evidence, read: ClientRequest, deletion: ClientReq
   const back = movesOf(evidence.steps, key).find(
     ({ node, atMs, trace }) => node === server && atMs >= endOf(deletion) && !isForKey(trace)
   )
-  const history = historyOf(evidence, read, deletion)
   if (back === undefined && history.changes.some(({ isJoin }) => !isJoin))
     return {
       ...found,
@@ -187,7 +187,7 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
     ' '
   )
   const hint = isBuried && ofRequests === null ? `${TOMBSTONE_HINT} ${cause.hint}`.trim() : cause.hint
-  return { ...found, ...cause, text: text.trim(), hint }
+  return { ...found, ...cause, text: text.trim(), hint, period: periodOf(history, read) }
 }
 
 /** Adds the hint about concurrency if one of these requests ran at the same time as another. */
