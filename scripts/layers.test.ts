@@ -23,7 +23,7 @@ function lint(files: Record<string, string>): Map<string, string> {
       mkdirSync(dirname(join(tree, path)), { recursive: true })
       writeFileSync(join(tree, path), text)
     }
-    for (const own of ['.oxlintrc.json', 'scripts/lint/layers.mjs', 'scripts/lint/names.mjs'])
+    for (const own of ['.oxlintrc.json', 'scripts/lint/layers.mjs', 'scripts/lint/names.mjs', 'scripts/lint/text.ts'])
       write(own, readFileSync(join(root, own), 'utf8'))
     for (const [path, text] of Object.entries(files)) write(path, text)
     const oxlint = join(root, 'node_modules/oxlint/bin/oxlint')
@@ -39,6 +39,18 @@ function lint(files: Record<string, string>): Map<string, string> {
 }
 
 const violations: [path: string, text: string, message: string][] = [
+  ...[
+    "error.message.includes('port in use')",
+    "node.reason?.startsWith('host ended')",
+    "/lacks all/.test(warning ?? '')",
+    "messageOf(cause).toLowerCase().endsWith('again')",
+    "event.text.startsWith('drop')",
+    "error.message === 'bad port'"
+  ].map((match): [string, string, string] => [
+    'src/main/lab/x.ts',
+    `export const is = ${match}`,
+    'Decide by a typed value'
+  ]),
   ['src/main/chord/x.ts', "import '../rpc/link'", 'imports point down only'],
   ['src/main/chord/x.ts', "import '../../renderer/main'", 'imports point down only'],
   ['src/main/chord/x.ts', "import 'node:crypto'", 'takes a Transport, Clock, Random or Store'],

@@ -6,7 +6,6 @@ import { type Id, nodeLabel } from '../../shared/ring/ids'
 import { keepNewest } from '../../shared/util/bounded-map'
 import { ChordError } from './errors'
 import type { Clock } from './ports'
-import { isClockError } from './records/validation'
 
 /** How long a rejection explains a failure: a little longer than a request lasts. */
 const RECENT_MS = 6000
@@ -22,7 +21,7 @@ export class ClockConflicts {
 
   /** Notes an error that node `by` raised. Errors with another cause are ignored. */
   note(by: Id, error: ChordError): void {
-    if (!isClockError(error)) return
+    if (error.reasonCode !== 'clock-ahead') return
     this.#rejections.set(by, { message: error.message, atMs: this.#clock.now() })
     keepNewest(this.#rejections, MAX_NODES)
   }

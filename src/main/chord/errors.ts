@@ -1,5 +1,6 @@
 import type { Hop } from '../../shared/model/types'
 import { messageOf } from '../../shared/util/errors'
+import type { Coded, ReasonCode } from '../../shared/model/reasons'
 
 /** Error codes of the protocol core. Each code tells the caller what to do. */
 export type ChordErrorCode =
@@ -22,15 +23,17 @@ export type ChordErrorCode =
 
 export class ChordError extends Error {
   readonly code: ChordErrorCode
+  readonly reasonCode: ReasonCode | undefined
   /** The hops that the request took before it failed. */
   path: readonly Hop[] = []
   /** How long the request took on the node's clock, if it got as far as routing. */
   tookMs = 0
 
-  constructor(code: ChordErrorCode, message: string, options?: ErrorOptions) {
+  constructor(code: ChordErrorCode, message: string, options?: ErrorOptions & Coded) {
     super(message, options)
     this.name = 'ChordError'
     this.code = code
+    this.reasonCode = options?.reasonCode
   }
 
   /** Wraps any thrown value as `internal`; a ChordError is returned unchanged. */
@@ -50,5 +53,20 @@ export function endOf({ code }: ChordError): Pick<Hop, 'end'> {
 export class Unsent extends ChordError {
   constructor(message: string) {
     super('unavailable', message)
+  }
+}
+
+/** The refusal of a node that listens, but has no handlers yet. */
+export const startingError = (node: string): ChordError =>
+  new ChordError('unavailable', `node is starting: ${node}`, { reasonCode: 'starting' })
+
+/** An id on the wire that belongs to a ring with another number of bits. */
+export class IdWidthError extends ChordError {
+  /** The length of that id. */
+  readonly bytes: number
+
+  constructor(message: string, bytes: number) {
+    super('invalid', message, { reasonCode: 'id-width' })
+    this.bytes = bytes
   }
 }

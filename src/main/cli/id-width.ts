@@ -21,7 +21,7 @@ export async function idBitsAt(address: string, bytes: number, credentials?: Cre
         await client.lookup(toId(space, 1n << BigInt(bits - 1)))
         return bits
       } catch (cause) {
-        if (!ChordError.from(cause).message.includes('id does not fit')) break
+        if (ChordError.from(cause).reasonCode !== 'id-width') break
       }
     }
     return null

@@ -1,7 +1,4 @@
-import type { ChordError } from '../chord/errors'
-
-/** A node's error for a caller without an acceptable token. */
-const REFUSES = /^(?:token |role may not )/
+import { type ChordError, IdWidthError } from '../chord/errors'
 
 /** A redundant prefix: the certificate error already names the address. */
 const UNREACHABLE = /^node unreachable: \S+: (?:no connection: )?/
@@ -15,15 +12,11 @@ export type NoNode =
   | { kind: 'foreign' }
 
 /** Classifies the error of a failed ping. */
-export function noNode({ code, message }: ChordError): NoNode {
-  const bytes = /id is not \d+ bytes: (\d+)/.exec(message)?.[1]
-  if (bytes !== undefined) return { kind: 'width', bytes: Number(bytes) }
-  const tooLarge = /id does not fit: ([0-9a-f]+)/.exec(message)?.[1]
-  if (tooLarge !== undefined) return { kind: 'width', bytes: tooLarge.length / 2 }
-  if (code === 'unavailable' && message.includes('node is starting')) return { kind: 'starting' }
-  if (code === 'refused' && REFUSES.test(message)) return { kind: 'refuses', why: message }
-  // Either side may reject the other's certificate.
-  if (/certificate/.test(message)) return { kind: 'refuses', why: message.replace(UNREACHABLE, '') }
-  const isSilent = code === 'timeout' || (code === 'unavailable' && message.startsWith('no node answers at: '))
-  return isSilent ? { kind: 'silent' } : { kind: 'foreign' }
+export function noNode(error: ChordError): NoNode {
+  const { code, message, reasonCode } = error
+  if (error instanceof IdWidthError) return { kind: 'width', bytes: error.bytes }
+  if (reasonCode === 'starting') return { kind: 'starting' }
+  if (reasonCode === 'credentials' || reasonCode === 'token-expired') return { kind: 'refuses', why: message }
+  if (reasonCode === 'certificate') return { kind: 'refuses', why: message.replace(UNREACHABLE, '') }
+  return code === 'timeout' || reasonCode === 'no-listener' ? { kind: 'silent' } : { kind: 'foreign' }
 }

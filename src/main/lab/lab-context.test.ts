@@ -29,7 +29,10 @@ test('no field of a context or of the lab can be assigned', () => {
 
 test('a task that began in one context is cancelled in another', async () => {
   const { whole, ofRing } = contexts()
-  const task = ofRing.tasks.run('Wait', (_, stop) => new Promise((resolve) => stop.addEventListener('abort', resolve)))
+  const task = ofRing.tasks.runExport(
+    'Wait',
+    (_, stop) => new Promise((resolve) => stop.addEventListener('abort', resolve))
+  )
   expect(whole.tasks.cancel(whole.model.tasks[0]!.task)).toBe(true)
   await expect(task).rejects.toThrow('wait: cancelled')
 })

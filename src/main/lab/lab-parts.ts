@@ -1,7 +1,7 @@
 /** The parts of a lab, wired together. Commands reach them through a `LabContext`. */
 import type { Id } from '../../shared/ring/ids'
 import { MAX_NODES } from '../../shared/ring/limits'
-import { type LabSettings, RING_ENDED } from '../../shared/model/types'
+import type { LabSettings } from '../../shared/model/types'
 import type { HostConnection } from '../host/protocol/connection'
 import type { ActionWatcher } from './scenarios/action-watcher'
 import { CurrentRing } from './ring/current-ring'
@@ -124,7 +124,7 @@ export class LabParts {
 
   /** Switches to a new ring without faults. `parked` is the user's ring if the new one is temporary. */
   restart(settings: LabSettings, parked: StoppedRing | null = null): void {
-    this.ring.begin(`${RING_ENDED}replaced`)
+    this.ring.begin({ reason: 'the ring was replaced', reasonCode: 'ring-ended' })
     // The window may have begun slow motion again while the old ring was stopping.
     void this.slowMotion.end().catch(() => undefined)
     this.faults.reset()
@@ -133,7 +133,7 @@ export class LabParts {
   }
 
   async close(): Promise<void> {
-    this.ring.end('the lab is closing')
+    this.ring.end({ reason: 'the lab is closing' })
     this.slowMotion.close()
     this.faults.close()
     // The saved recording must end before the nodes stop, or it would open as an empty ring.

@@ -25,14 +25,22 @@ export class LabTasks {
     return `task-${++this.#count}`
   }
 
-  /** Runs `work` as a task. It reports through `onProgress`; `stop` is aborted when the user cancels. */
-  async run<T>(
+  /** Runs `work` as the task of an export. It reports through `onProgress`; `stop` is aborted when the user cancels. */
+  async runExport<T>(
     title: string,
     work: (onProgress: (done: number, total: number) => void, stop: AbortSignal) => Promise<T>
   ): Promise<T> {
     const model = this.#model
     const stop = new AbortController()
-    let view: TaskView = { task: this.newName(), title, done: 0, total: 0, state: 'running', startedAtMs: model.atMs() }
+    let view: TaskView = {
+      task: this.newName(),
+      title,
+      kind: 'export',
+      done: 0,
+      total: 0,
+      state: 'running',
+      startedAtMs: model.atMs()
+    }
     const show = (changes: Partial<TaskView>): void => model.setTask((view = { ...view, ...changes }))
     this.#running.set(view.task, stop)
     show({})

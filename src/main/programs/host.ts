@@ -346,6 +346,7 @@ export class ProgramHost implements HostConnection {
 
   #onFault(node: ProgramNode, step: Step, fault: ProgramFault): void {
     node.reason = faultText(step, fault)
+    node.reasonCode = fault.isCollateral ? 'collateral' : undefined
     this.#end(node, step.received.body.type === 'init' ? 'failed' : 'crashed')
     this.#batcher.emit({ type: 'error', text: node.reason, nodes: [node.id] })
     this.#deps.observer?.onFault(step, fault)

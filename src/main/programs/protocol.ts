@@ -53,6 +53,8 @@ export class ProgramFault extends Error {
   readonly hint: string
   /** A limit on real time was exceeded, and a busy machine may be the cause. */
   readonly isUncertain: boolean
+  /** The node did nothing wrong, but ended with one that did. */
+  isCollateral = false
 
   constructor(rule: keyof typeof HINTS, message: string, isUncertain = false) {
     super(message)

@@ -12,6 +12,7 @@ import { errorText } from './explain/words'
 import { CLIENT, ERROR_CODES } from './protocol'
 import type { Requirements } from './requirements'
 import { type Call, isUp, type ProgramNode, type Step } from './ring'
+import { reasonCodeOf } from '../../shared/model/reasons'
 
 function spansOf({ fingers }: ProgramState): FingerSpan[] {
   const spans: FingerSpan[] = []
@@ -30,7 +31,7 @@ export function nodeView(node: ProgramNode, rpcPerSecond: number, required: Requ
     address: `program:${id}`,
     port: 0,
     state,
-    ...(reason === undefined ? {} : { reason }),
+    ...(reason === undefined ? {} : { reason, ...reasonCodeOf(node) }),
     sinceMs,
     startedAtMs,
     predecessor: reported.predecessor ?? id,

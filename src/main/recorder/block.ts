@@ -7,6 +7,7 @@ import type { LabState } from '../../shared/model/types'
 import { CALL_BYTES, joinColumns, type RpcColumns, rpcEventAt } from '../../shared/recording/rpc-columns'
 import type { Batch } from '../../shared/model/schemas/stream'
 import { columnsFromBytes, columnsToBytes, pack, unpack, unpackLater } from './compression'
+import { decodeOlderTexts } from '../../shared/model/older-texts'
 
 /**
  * How much of a span is retained. `whole`: everything. `quiet`: no individual calls, records or rounds. `coarse`: only
@@ -210,7 +211,9 @@ export class Block implements BlockPiece {
 }
 
 function parse(text: string): { checkpoint: LabState; batches: Batch[] } {
-  return JSON.parse(text) as { checkpoint: LabState; batches: Batch[] }
+  const parsed = JSON.parse(text) as { checkpoint: LabState; batches: Batch[] }
+  for (const changes of [parsed.checkpoint, ...parsed.batches]) decodeOlderTexts(changes)
+  return parsed
 }
 
 const isNoCall = (event: Recorded): boolean => event.type !== 'rpc' || event.rpc === undefined

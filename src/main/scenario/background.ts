@@ -17,6 +17,8 @@ export interface Moved {
 export class Background {
   /** One message per failed action, with its step number. */
   readonly failures: string[] = []
+  /** The step of the first of them. */
+  failedStep: number | undefined
   /** The nodes that steps have crashed, in order. One may be up again before its state is read. */
   readonly crashed: Id[] = []
   readonly #driver: ScenarioDriver
@@ -36,7 +38,10 @@ export class Background {
       .catch(async (cause: unknown) => {
         if (node === undefined || !(await hasCrashed(node))) throw cause
       })
-      .catch((cause: unknown) => this.failures.push(`step ${step}: ${messageOf(cause)}`))
+      .catch((cause: unknown) => {
+        this.failedStep ??= step
+        this.failures.push(`step ${step}: ${messageOf(cause)}`)
+      })
       .then(() => void this.#running.delete(ended))
     this.#running.set(ended, node)
     if (node !== undefined) await this.#waitFor(ended, () => node.hasBegun(this.#stateOf(node.id)))

@@ -13,6 +13,8 @@ export interface RunReport {
   readonly seed: number
   readonly outcome: 'passed' | 'failed' | 'cancelled'
   readonly failures: readonly string[]
+  /** The step (from 1) of the first failure, if it belongs to one. */
+  readonly failedStep?: number | undefined
   readonly tookMs: number
   /** Other findings, one message each. */
   readonly remarks?: readonly string[]

@@ -3,8 +3,8 @@
  * read-only or out of file handles still holds all its data.
  */
 import { messageOf } from '../../shared/util/errors'
-import { FOLDER_DELETED } from '../../shared/wording/node-problems'
 import { ChordError } from '../chord/errors'
+import type { Coded } from '../../shared/model/reasons'
 
 export type DiskErrorReason =
   /** Another program has it open. */
@@ -25,7 +25,7 @@ export type DiskErrorReason =
 export class DiskError extends ChordError {
   readonly why: DiskErrorReason
 
-  constructor(why: DiskErrorReason, message: string, options?: ErrorOptions) {
+  constructor(why: DiskErrorReason, message: string, options?: ErrorOptions & Coded) {
     super('invalid', message, options)
     this.name = 'DiskError'
     this.why = why
@@ -34,7 +34,11 @@ export class DiskError extends ChordError {
 
 /** The error for a folder that disappeared while it was open. */
 export const deletedError = (folder: string): DiskError =>
-  new DiskError('io', `${FOLDER_DELETED}: ${folder} (move it back, or export the keys and restore them)`)
+  new DiskError(
+    'io',
+    `data folder was deleted or moved: ${folder} (move it back, or export the keys and restore them)`,
+    { reasonCode: 'folder-deleted' }
+  )
 
 /** Advice by system error. LevelDB passes on only the message of POSIX or Windows; Node also has the code. */
 const REMEDIES: readonly [RegExp, string][] = [

@@ -5,7 +5,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Id } from '../../shared/ring/ids'
 import type { NodeRef } from '../../shared/model/types'
-import { DISK_REFUSAL } from '../../shared/wording/node-problems'
 import { ChordError } from '../chord/errors'
 import type { Forgotten, StoredRecord } from '../chord/messages'
 import type { Cancel, DurableState, Clock } from '../chord/ports'
@@ -241,7 +240,7 @@ export class DiskStore extends MemoryStore {
   }
 
   override check(bytes: number): void {
-    if (this.refusal !== null) throw new ChordError('full', this.refusal)
+    if (this.refusal !== null) throw new ChordError('full', this.refusal.reason)
     super.check(bytes)
   }
 
@@ -331,15 +330,16 @@ export class DiskStore extends MemoryStore {
     } catch (cause) {
       // Requeue the batch for when the disk recovers, except for keys that have a newer write.
       for (const [key, write] of batch) if (!this.#waiting.has(key)) this.#waiting.set(key, write)
-      this.#refused(reasonOf(cause))
-      throw new ChordError('full', this.refusal ?? '', { cause })
+      this.#refused(cause)
+      throw new ChordError('full', this.refusal?.reason ?? '', { cause })
     }
   }
 
-  #refused(reason: string): void {
+  #refused(cause: unknown): void {
     const isNew = this.refusal === null
-    this.refusal = `${DISK_REFUSAL}: ${reason}`
-    if (isNew) this.#onError(this.refusal)
+    const reasonCode = ChordError.from(cause).reasonCode ?? 'disk-refusal'
+    this.refusal = { reason: `disk is refusing writes: ${reasonOf(cause)}`, reasonCode }
+    if (isNew) this.#onError(this.refusal.reason)
     this.onRefusal()
     this.#cancelRetry()
     this.#cancelRetry = this.#later(RETRY_MS, () => void this.#flush().catch(() => undefined))

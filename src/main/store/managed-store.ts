@@ -1,6 +1,7 @@
 import type { Id } from '../../shared/ring/ids'
 import type { StoredRecord } from '../chord/messages'
 import type { DurableState, Store } from '../chord/ports'
+import type { Problem } from '../../shared/model/reasons'
 
 /** Values known only by id, not by key. The first read of a matching key turns one into a record. */
 export interface UnnamedValues {
@@ -15,7 +16,7 @@ export interface ManagedStore extends Store {
   /** Called for every record that is added, replaced or removed. */
   onChange: (before: StoredRecord | undefined, record: StoredRecord | undefined) => void
   /** Why the store's disk refuses writes, or null. */
-  readonly refusal: string | null
+  readonly refusal: Problem | null
   /** Called whenever the disk refuses a write, and when it accepts one again. */
   onRefusal: () => void
   /** A size limit shared with other stores; null for no limit. */

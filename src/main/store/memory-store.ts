@@ -4,6 +4,7 @@ import type { Forgotten, RecordPosition, StoredRecord } from '../chord/messages'
 import type { DurableState } from '../chord/ports'
 import type { ManagedStore } from './managed-store'
 import { type RecordSlot, LazyMerkleTree } from './lazy-merkle-tree'
+import type { Problem } from '../../shared/model/reasons'
 
 /**
  * A map from key to slot, plus the slots sorted by (keyId, key). The key alone finds a slot, as its id is its hash; in
@@ -12,7 +13,7 @@ import { type RecordSlot, LazyMerkleTree } from './lazy-merkle-tree'
  */
 export class MemoryStore implements ManagedStore {
   onChange: ManagedStore['onChange'] = () => {}
-  refusal: string | null = null
+  refusal: Problem | null = null
   onRefusal: ManagedStore['onRefusal'] = () => {}
   budget: ManagedStore['budget'] = null
   beside: ManagedStore['beside'] = null

@@ -32,6 +32,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
 /** Describes a read error so that the path appears once. */
 export function whyUnread(path: string, cause: unknown): string {
   const message = messageOf(inWords(path, cause))
+  // oxlint-disable-next-line text/no-matching -- this only avoids repeating the path
   return message.includes(path) ? message : `${path}: ${message}`
 }
 

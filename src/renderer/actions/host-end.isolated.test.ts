@@ -10,7 +10,9 @@ vi.mock('../state/queries/session', () => ({
 }))
 
 test('the nodes of an exited thread restart in real time, unlike a node that the user restarts', async () => {
-  const crashed = ['a', 'b', 'c'].map((id) => nodeView(id, { state: 'crashed', reason: 'host ended: exit code 1' }))
+  const crashed = ['a', 'b', 'c'].map((id) =>
+    nodeView(id, { state: 'crashed', reason: 'host ended: exit code 1', reasonCode: 'host-ended' })
+  )
   windowStore.update((state) => ({
     ...state,
     connection: { state: 'open' },

@@ -8,7 +8,7 @@ const node = (id: string, state: NodeState, reason?: string, startedAtMs = 0) =>
     state,
     sinceMs: state === 'crashed' ? 50 : 0,
     startedAtMs,
-    ...(reason === undefined ? {} : { reason })
+    ...(reason === undefined ? {} : { reason, reasonCode: 'host-ended' })
   })
 
 test('a host exit is detected from the nodes that went down with it', () => {

@@ -22,7 +22,7 @@ export function hostEnd(nodes: readonly NodeView[]): HostEnd | null {
 }
 
 const downWithHost = (nodes: readonly NodeView[]): NodeView[] =>
-  nodes.filter((node) => node.state === 'crashed' && node.reason?.startsWith(HOST_ENDED))
+  nodes.filter((node) => node.state === 'crashed' && node.reasonCode === 'host-ended')
 
 /** Starts a new thread and restarts the nodes of the one that exited, in waves that double in size. */
 export async function restartHost(): Promise<void> {

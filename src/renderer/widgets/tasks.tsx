@@ -16,7 +16,7 @@ export function Tasks() {
   const running = useWindow(({ live }) => live.tasks.filter(isRunning), shallowEqual)
   if (running.length > 0) return <TaskList running={running} className="task-line" />
   // Tasks fill a lesson's ring and the one that returns. They must not hide what the lesson cut off.
-  const last = tasks.findLast(({ state, title }) => state !== 'done' || !(isTemporary || title.startsWith('Restore ')))
+  const last = tasks.findLast(({ state, kind }) => state !== 'done' || !(isTemporary || kind === 'restore'))
   const words = last === undefined ? null : unfinishedWords(last)
   return words === null ? null : (
     <p className="task-line tone-bad" role="alert">

@@ -95,6 +95,20 @@ const healthDetails = healthView.pick({
 /** The part of a ring's health that a snapshot saves as `health.details`. */
 export const healthDetailsOf = (health: HealthView): HealthDetails => z.object(healthDetails.shape).parse(health)
 
+/**
+ * The kinds of problem that a snapshot's warning reports. `lost-keys`: no running node holds some keys. `stopped-folders`:
+ * a restart of the nodes that are down may bring keys back. `unknown-keys`: it may lack keys that cannot be counted.
+ */
+export const warningCode = z.enum([
+  'lost-keys',
+  'stopped-folders',
+  'unknown-keys',
+  'temporary-ring',
+  'not-started',
+  'too-large'
+])
+export type WarningCode = z.output<typeof warningCode>
+
 export const snapshotSchema = z.object({
   format: z.literal(SNAPSHOT_FORMAT),
   version: z.literal([SNAPSHOT_ALONE_VERSION, SNAPSHOT_VERSION]),
@@ -138,6 +152,8 @@ export const snapshotSchema = z.object({
   level: levelResult.optional().catch(undefined),
   /** What the snapshot lacks, or why the lab cannot open it whole; absent if it is complete. */
   warning: z.string().optional().catch(undefined),
+  /** What `warning` says, for programs. Absent without a warning, and in older files. */
+  warningCodes: z.array(warningCode).optional().catch(undefined),
   /** SHA-256 of the document without this field, as compact JSON; absent in older files. */
   sum: z.string().optional()
 })
@@ -173,3 +189,24 @@ export type SnapshotRecord = z.output<typeof recordSchema>
 /** Whether a restore at the wall-clock time `nowMs` brings the record back. */
 export const isLiveRecord = ({ deleted, expiresAt }: SnapshotRecord, nowMs: number): boolean =>
   !deleted && (expiresAt === null || expiresAt > nowMs)
+
+/** The warning of a snapshot, in words and as codes. */
+export type SnapshotWarning = Pick<Snapshot, 'warning' | 'warningCodes'>
+
+/** The codes of a snapshot's warning; none if it is whole. */
+export const warningCodesOf = ({ warning, warningCodes }: SnapshotWarning): readonly WarningCode[] =>
+  warningCodes ?? (warning === undefined ? [] : olderWarningCodes(warning))
+
+/** Snapshots of 0.9.0 have only the text, which no longer changes. */
+function olderWarningCodes(text: string): WarningCode[] {
+  return OLDER_WARNINGS.flatMap(([pattern, code]) => (pattern.test(text) ? [code] : []))
+}
+
+const OLDER_WARNINGS: readonly (readonly [RegExp, WarningCode])[] = [
+  [/that no running node holds/, 'lost-keys'],
+  [/restart the nodes that are down/, 'stopped-folders'],
+  [/lacks all |may lack keys/, 'unknown-keys'],
+  [/holds a temporary ring/, 'temporary-ring'],
+  [/the ring did not start/, 'not-started'],
+  [/is too large|without the end of its recording/, 'too-large']
+]

@@ -20,6 +20,7 @@ import type {
 } from './types'
 import type { EventFields } from './services/words'
 import type { UserEvent } from './user-actions'
+import type { ReasonCode } from './reasons'
 
 /** The events that a node emits. */
 export type NodeEvent =
@@ -97,7 +98,7 @@ export type NodeEvent =
   /** A service did something; `facts` has the details. */
   | { type: 'service'; node: Id; service: ServiceName; what: string; facts: EventFields }
   /** A disk problem, or a bug: an error that no peer or network failure explains. */
-  | { type: 'node-error'; node: Id; text: string }
+  | { type: 'node-error'; node: Id; text: string; reasonCode?: ReasonCode }
   /**
    * A call ended. `rpc` is its number, `parent` the call during which it was made (0 for none), and `trace` and `kind`
    * identify its trace. The recording has finer timing (`TracedRpc`).
@@ -188,7 +189,7 @@ export type LabEvent =
     }
   /** A breakpoint was hit, and the protocol clock is paused. */
   | { type: 'break'; name: string; text: string; nodes: Id[] }
-  | { type: 'error'; text: string; nodes: Id[] }
+  | { type: 'error'; text: string; nodes: Id[]; reasonCode?: ReasonCode }
 
 /** What nodes stamp on each event: its cause, if known, and their Lamport clock. */
 export interface EventStamps {

@@ -1,9 +1,9 @@
 /** Words for key counts, which omit the keys of nodes that the lab sees only from outside, or has yet to see. Pure. */
 import { plural } from '../util/words'
-import { awaitsFolders } from './restarting'
+import { awaitsFolders } from './reasons'
 import { LIVE_STATES, type NodeView } from './types'
 
-type Counted = Pick<NodeView, 'state' | 'outside' | 'reason'>
+type Counted = Pick<NodeView, 'state' | 'outside' | 'reasonCode'>
 
 /** Whether keys may be missing from a count: the ring is restarting, or a node is up but reports none of its own. */
 export const hasUnknownCounts = (nodes: readonly Counted[]): boolean =>

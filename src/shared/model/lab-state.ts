@@ -80,9 +80,11 @@ export function foldTasks(old: TaskView[], changed: readonly TaskView[]): TaskVi
   )
 }
 
-/** A task as a host reports it, with what only the lab knows: whether it brings the user's ring back. */
-export const withPurpose = (task: TaskView, known: readonly TaskView[]): TaskView =>
-  known.some((one) => one.task === task.task && one.isReturn) ? { ...task, isReturn: true } : task
+/** A task as a host reports it, with what only the lab knows: what it is for. */
+export function withPurpose(task: TaskView, known: readonly TaskView[]): TaskView {
+  const { kind, isReturn } = known.find((one) => one.task === task.task) ?? {}
+  return { ...task, ...(kind && { kind }), ...(isReturn && { isReturn }) }
+}
 
 function merged<T>(
   old: T[],

@@ -24,7 +24,10 @@ export function blankView({ id, address }: NodeRef, state: NodeState, atMs: numb
 }
 
 /** A node that has stopped. It keeps its last pointers, but stores and serves nothing. */
-export function stoppedView(view: NodeView, change: Pick<NodeView, 'state' | 'sinceMs' | 'reason'>): NodeView {
+export function stoppedView(
+  view: NodeView,
+  change: Pick<NodeView, 'state' | 'sinceMs' | 'reason' | 'reasonCode'>
+): NodeView {
   const replicas = view.views === undefined ? {} : { views: [], copies: 0 }
   const { copies: _, ...rest } = view
   return { ...rest, ...change, keys: 0, servedFrom: null, rpcPerSecond: 0, ...replicas }

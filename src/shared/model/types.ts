@@ -28,8 +28,6 @@ export const isDeadState = (state: string | undefined): state is (typeof DEAD)[n
 
 /** The prefix of `reason` for a node that went down with its host. */
 export const HOST_ENDED = 'host ended: '
-/** The prefix of `reason` for a task that was cancelled because its ring ended. */
-export const RING_ENDED = 'the ring was '
 
 /** Whether more than the fingers are wrong. Wrong fingers only lengthen lookups, and converge by themselves. */
 export function isRingBehind({ stale, missing, predecessorWrong }: BehindView): boolean {

@@ -9,12 +9,6 @@ test('a drop is known by its field, whatever its text says', () => {
   expect(isDrop(stored({ action: 'clock.decide', isDrop: false, text: 'drop nothing' }))).toBe(false)
 })
 
-test('a drop in a recording without that field is known by its text', () => {
-  expect(isDrop(stored({ action: 'clock.decide', text: 'drop notify from 1000 to 2000' }))).toBe(true)
-  expect(isDrop(stored({ action: 'clock.decide', text: 'deliver notify from 1000 to 2000' }))).toBe(false)
-  expect(isDrop(stored({ action: 'held.decide', text: 'drop 2 held messages' }))).toBe(false)
-})
-
 test.each(['latency.set', 'constructor'])('the unknown action %s of a recording replaces no ring', (action) => {
   expect(isActionOn(stored({ action }), 'whole-ring', 'new-nodes')).toBe(false)
   expect(isActionOn(stored({ action }), 'activity')).toBe(true)

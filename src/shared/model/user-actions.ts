@@ -70,8 +70,15 @@ const MEANINGS = {
 /** An action must have a row in the table above before a command can log it. */
 export type UserAction = keyof typeof MEANINGS
 
-/** The event that a command logs before its effects. `isDrop` is set for `clock.decide`, except in older files. */
-export type UserEvent = { type: 'user'; action: UserAction; text: string; nodes: Id[]; isDrop?: boolean }
+/** The event that a command logs before its effects. `clock.decide` also says what became of which message. */
+export type UserEvent = {
+  type: 'user'
+  action: UserAction
+  text: string
+  nodes: Id[]
+  isDrop?: boolean
+  method?: string
+}
 
 const isUserEvent = (event: { type: string }): event is UserEvent => event.type === 'user'
 
@@ -85,4 +92,4 @@ export const isActionOn = (event: { type: string }, ...changes: readonly Change[
 
 /** Whether the user dropped a message in flight. In older files, only the text tells. */
 export const isDrop = (event: { type: string }): boolean =>
-  isUserEvent(event) && isActionOn(event, 'flight') && (event.isDrop ?? event.text.startsWith('drop'))
+  isUserEvent(event) && isActionOn(event, 'flight') && event.isDrop === true

@@ -11,7 +11,7 @@ export function dropPhases(script: Script): Phase[] {
   return script.all('user', isDrop).flatMap((drop) => phasesOf(script, drop))
 }
 
-function phasesOf(script: Script, { seq, atMs, nodes, text }: EventOf<'user'>): Phase[] {
+function phasesOf(script: Script, { seq, atMs, nodes, method: dropped }: EventOf<'user'>): Phase[] {
   const { calls } = script.span
   const failed = calls.find(
     (call) =>
@@ -19,7 +19,7 @@ function phasesOf(script: Script, { seq, atMs, nodes, text }: EventOf<'user'>): 
       call.startedMs <= atMs &&
       call.atMs >= atMs &&
       [call.from, call.to].every((end) => nodes.includes(end)) &&
-      text.includes(` ${call.method} from `)
+      call.method === dropped
   )
   if (failed === undefined) return []
   const { from: node, to: peer, method } = failed

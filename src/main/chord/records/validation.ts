@@ -17,7 +17,6 @@ import type { StoredRecord } from '../messages'
 /** Allows for a version ceiling being slightly above the versions that it bounds. */
 const CEILING_MARGIN_MS = 60_000
 /** Only the code and the message of an error cross the wire, so this phrase identifies one that a clock caused. */
-const TOO_FAR_AHEAD = 'is too far ahead of the local clock'
 
 /** A key is 1 to 1,024 bytes of UTF-8, without lone surrogates, which UTF-8 cannot encode. */
 export function checkKey(key: string): void {
@@ -80,13 +79,10 @@ export function checkOperation(operation: string): void {
   }
 }
 
-/** Whether a node, this one or a peer, rejected a timestamp because it is too far ahead of that node's clock. */
-export function isClockError({ code, message }: ChordError): boolean {
-  return code === 'invalid' && message.includes(TOO_FAR_AHEAD)
-}
-
 function tooFarAhead(what: string, timeMs: number, wallMs: number): ChordError {
-  return invalid(`${what} ${TOO_FAR_AHEAD}`, `${timeMs}, by ${Math.round((timeMs - wallMs) / 3_600_000)} h`)
+  const hours = Math.round((timeMs - wallMs) / 3_600_000)
+  const message = `${what} is too far ahead of the local clock: ${timeMs}, by ${hours} h`
+  return new ChordError('invalid', message, { reasonCode: 'clock-ahead' })
 }
 
 function invalid(what: string, value: unknown): ChordError {

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import { idSpace } from '../../../shared/ring/ids'
-import { TWO_RELEASES } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../errors'
 import { FolderRing } from '../test/folder-ring'
 import { ROSTER_PAGE } from './roster'
@@ -279,7 +278,9 @@ describe('gone', () => {
 
   test('refuses a node that runs another release, and the ring says to stop that', async () => {
     const ring = await withoutC()
-    ring.network.serve('c', { handle: () => Promise.reject(new ChordError('off-ring', `${TWO_RELEASES}c and a`)) })
+    ring.network.serve('c', {
+      handle: () => Promise.reject(new ChordError('off-ring', 'c and a differ', { reasonCode: 'other-release' }))
+    })
     await ring.clock.run(10_000)
     expect(await ring.read('a', 'key-0')).toMatch(/Another release still runs at c: .* there\.$/)
     expect(await ring.declare('a', 'c', true)).toContain('node runs another release')

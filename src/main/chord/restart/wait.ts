@@ -11,6 +11,7 @@ import type { SilentPeer } from '../messages'
 import type { Ring } from '../ring/ring'
 import type { RestartOptions } from './ports'
 import type { RosterKeeper } from './roster-keeper'
+import type { Problem } from '../../../shared/model/reasons'
 
 /** Why the missing nodes matter. */
 export type WaitReason =
@@ -45,13 +46,15 @@ export class Wait {
   }
 
   /** Why the node serves no request, and what to do about it; undefined if it does, or is about to. */
-  get problem(): string | undefined {
+  get problem(): Problem | undefined {
     const { self, options } = this.#deps
     const { missing, reason } = this
-    if (reason.kind === 'isolated') return blockedText(missing, reason.member.address, options)
-    if (reason.kind === 'unlisted') return unlistedText(missing, reason.member.address, options)
+    if (reason.kind === 'isolated' || reason.kind === 'unlisted') {
+      const textOf = reason.kind === 'isolated' ? blockedText : unlistedText
+      return { reason: textOf(missing, reason.member.address, options), reasonCode: 'join-blocked' }
+    }
     if (!this.isClosed && missing.length === 0) return undefined
-    return restartText(missing, self.address, options)
+    return { reason: restartText(missing, self.address, options), reasonCode: 'restarting' }
   }
 
   /** The holders in this node's range. No node of the ring has their folders, so the next restart would wait for them. */

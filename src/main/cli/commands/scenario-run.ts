@@ -30,11 +30,11 @@ export async function playOnLab(
   try {
     const engine = new Engine(scenario, driver, undefined, meter === null ? film : null)
     stop?.addEventListener('abort', () => engine.cancel(), { once: true })
-    const { outcome, failures, tookMs } = await engine.run(null, meter)
+    const { outcome, failures, failedStep, tookMs } = await engine.run(null, meter)
     const { name, seed } = scenario
     const run = { file, name, where: 'real nodes', seed, outcome, failures, tookMs } as const
     if (outcome !== 'failed') return run
-    return { ...run, film: filmed(film, scenario), violation: await violationIn(lab, failures) }
+    return { ...run, failedStep, film: filmed(film, scenario), violation: await violationIn(lab, failures) }
   } finally {
     driver.close()
   }

@@ -3,7 +3,6 @@ import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
 import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'
-import { lacksOnlyKeysLostForGood, lacksOnlyLostKeys } from '../../lab/history/export-warning'
 import { read } from '../../lab/import/read'
 import { type CommandGroup, defineCommand, flag, OptionError } from '../../startup/options'
 import { readTextFile, whyUnread } from '../../util/regular-file'
@@ -14,6 +13,7 @@ import { type TargetFlags, JSON_OPTION, onTarget, TARGET_OPTIONS } from '../targ
 import { coloured, oneLine, ProgressLine, printLine, printJson, remark } from '../terminal'
 import { compareTwo } from './snapshot-compare'
 import { accountsFor } from '../../lab/import/compare-rings'
+import { warningCodesOf } from '../../../shared/formats/snapshot'
 
 export const snapshotCommand: CommandGroup = {
   commands: {
@@ -46,13 +46,18 @@ const STANDARD_OUTPUT: ReadonlySet<string> = new Set(['/dev/stdout', '/dev/fd/1'
 async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: string): Promise<number> {
   const progress = new ProgressLine()
   progress.show('exporting the ring')
-  const { text, warning } = await onTarget(flags, (target) => target.snapshot(flags.record === true)).finally(() =>
+  const exported = await onTarget(flags, (target) => target.snapshot(flags.record === true)).finally(() =>
     progress.end()
   )
+  const { text, warning } = exported
+  const codes = warningCodesOf(exported)
+  // Such a snapshot has all that the running nodes hold.
+  const lacksOnlyLostKeys =
+    codes.includes('lost-keys') && codes.every((code) => code === 'lost-keys' || code === 'stopped-folders')
   if (file === undefined || STANDARD_OUTPUT.has(file)) process.stdout.write(text)
   else {
     // The earlier file may be the last whole backup.
-    const mayReplace = warning === undefined || (lacksOnlyLostKeys(warning) && (await supersedes(text, file)))
+    const mayReplace = warning === undefined || (lacksOnlyLostKeys && (await supersedes(text, file)))
     const old = mayReplace ? null : keepAsOld(file)
     if (old !== null) remark(backupNotice(file, old))
     writeNamed(file, text, { isPrivate: true })
@@ -60,7 +65,7 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
     else printLine(`written: ${file}`)
   }
   if (warning !== undefined) remark(`warning: ${oneLine(warning)}`)
-  return warning === undefined || lacksOnlyKeysLostForGood(warning) ? EXIT.done : EXIT.failed
+  return warning === undefined || (lacksOnlyLostKeys && !codes.includes('stopped-folders')) ? EXIT.done : EXIT.failed
 }
 
 const readSnapshotText = (file: string): Promise<string> => readTextFile(file, MAX_SNAPSHOT_CHARS, decodeSnapshot)

@@ -10,7 +10,6 @@ import { RingClient } from '../../rpc/client/client'
 import { Credentials } from '../../rpc/security/credentials'
 import { type Caller, greetingOf } from '../../rpc/link/link-proof'
 import { RingIdentity } from '../../rpc/link/ring-identity'
-import { isAboutReleases } from '../../rpc/link/version-check'
 import { type LocalRoute, routeTo } from '../../rpc/client/local-address'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
@@ -157,8 +156,10 @@ async function ringOf(
   if (greeting !== null && 'objection' in greeting) {
     const { objection } = greeting
     // This message already names both sides.
-    if (isAboutReleases(objection)) throw new OptionError(objection)
-    throw new OptionError(`join address does not accept a node at ${self.address}: ${ref.address}: ${objection}`)
+    if (objection.reasonCode === 'other-release') throw new OptionError(objection.message)
+    throw new OptionError(
+      `join address does not accept a node at ${self.address}: ${ref.address}: ${objection.message}`
+    )
   }
   // If the contact has gone since it answered, the join will report it.
   const route = isLoopback(self.address) ? await routeTo(ref.address, ANSWER_MS).catch(() => null) : null

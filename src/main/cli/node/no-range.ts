@@ -2,11 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { IdSpace } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
-import { DISK_REFUSAL, headlineOf } from '../../../shared/wording/node-problems'
+import { reportedProblem } from '../../../shared/wording/node-problems'
 import type { ChordNode } from '../../chord/node'
 import { RingClient } from '../../rpc/client/client'
 import type { Credentials } from '../../rpc/security/credentials'
 import { neighboursOf } from './missing-peers'
+import { isDiskProblem } from '../../../shared/model/reasons'
 
 /** The pause between two polls of the neighbours, and the timeout of each call. */
 const POLL_MS = 2000
@@ -55,9 +56,10 @@ async function firstReport(
   const reports = await Promise.allSettled(
     neighbours.map(async ({ address }) => {
       const client = new RingClient(address, { space, credentials, timeoutMs: POLL_MS })
-      const { unserved } = await client.ping().finally(() => client.close())
+      const pong = await client.ping().finally(() => client.close())
+      const problem = reportedProblem(pong)
       // A neighbour's disk is no wait for a silent node, and must not make this node ready.
-      return unserved === undefined || headlineOf(unserved) === DISK_REFUSAL ? [] : [`${address} reports: ${unserved}`]
+      return problem === undefined || isDiskProblem(problem) ? [] : [`${address} reports: ${pong.unserved}`]
     })
   )
   return reports.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))[0]

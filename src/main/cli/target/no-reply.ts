@@ -31,7 +31,7 @@ const NOT_CONNECTED = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ER
 /** Converts a rejection of `fetch` to the error that the command reports. */
 export function fetchFailure(error: unknown, origin: string): OptionError {
   const { code = '', message } = ((error as Error).cause ?? {}) as Partial<NodeJS.ErrnoException>
-  // The Fetch standard lists these ports. Node gives the failure no code.
+  // oxlint-disable-next-line text/no-matching -- the Fetch standard lists these ports, and Node gives the failure no code
   if (message === 'bad port')
     return new OptionError(`browsers and Node.js block this port, so serve the lab on another: ${origin}`)
   const text = `no lab answers at: ${origin}`

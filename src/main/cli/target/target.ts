@@ -3,6 +3,7 @@ import type { Consistency } from '../../../shared/ring/consistency'
 import type { Id } from '../../../shared/ring/ids'
 import type { Responses } from '../../../shared/api/contract'
 import type { NodeRef, TaskView } from '../../../shared/model/types'
+import type { SnapshotWarning } from '../../../shared/formats/snapshot'
 
 /** The route of a request through the ring. */
 export interface RequestRoute {
@@ -77,10 +78,8 @@ export interface Import {
   readonly stop: AbortSignal
 }
 
-export interface ExportedSnapshot {
+export interface ExportedSnapshot extends SnapshotWarning {
   readonly text: string
-  /** What the snapshot lacks; absent if it is complete. */
-  readonly warning?: string | undefined
 }
 
 /** Failed calls reject with a ChordError. */

@@ -54,7 +54,8 @@ async function requireReachable(address: string): Promise<void> {
   } catch (cause) {
     const error = ChordError.from(cause)
     // A server that speaks gRPC counts as a faulty node; anything else is not a node.
-    if (noNode(error).kind === 'silent' || error.message.includes('no connection: '))
+    const isUnconnected = error.reasonCode === 'no-connection' || error.reasonCode === 'certificate'
+    if (noNode(error).kind === 'silent' || isUnconnected)
       throw new OptionError(accountRefusal(address) ?? `no node answers at address: ${address}`)
   } finally {
     client.close()

@@ -9,7 +9,6 @@ import { EXIT } from '../../startup/exit-codes'
 import { defineCommand } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { hashId } from '../../rpc/wire/hash'
-import { UNEXPECTED } from '../../host/platform/containment'
 import { threadedHost } from '../../cluster/thread/worker-host'
 import { SimRandom } from '../../sim/random'
 import { printLine } from '../terminal'
@@ -51,7 +50,7 @@ async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<ty
   const stopCounting = lab.subscribe((update) => {
     verdicts.take(update)
     for (const event of update.kind === 'batch' ? update.events : [])
-      if ('text' in event && event.text.startsWith(UNEXPECTED)) exceptions.push(event.text)
+      if ('reasonCode' in event && event.reasonCode === 'unexpected') exceptions.push(event.text)
   })
   const started = await labClient(lab).call('lab.start', { count: options.nodes })
   if (!started.ok) throw new Error(started.error.message)

@@ -12,6 +12,7 @@ import { AttachedNode, noRingAt } from '../remote/attached-node'
 import type { Credentials } from '../../rpc/security/credentials'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { RingClient } from '../../rpc/client/client'
+import type { Problem } from '../../../shared/model/reasons'
 
 /** The pause between two polls of the ring. */
 const POLL_MS = 1000
@@ -46,7 +47,7 @@ export class Attachment {
   async begin(address: string): Promise<void> {
     const first = await this.#neighboursOf(address).catch(async (cause: unknown) => {
       const why = await secureRefusal(address, this.#options.credentials.tls, ANSWER_MS)
-      throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why))
+      throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why, { reasonCode: 'credentials' }))
     })
     this.replicas = Math.max(1, first.copies)
     // Use the address that the user typed, whatever address the node advertises.
@@ -79,11 +80,12 @@ export class Attachment {
     await inParallel(polled, AT_ONCE, async (node) => {
       try {
         const answer = await this.#neighboursOf(node.ref.address)
-        if (answer.node.id !== node.ref.id) return node.silent(`another node has this address: ${answer.node.id}`)
+        if (answer.node.id !== node.ref.id)
+          return node.silent({ message: `another node has this address: ${answer.node.id}` })
         await node.see(node.ref.address, answer, node.view.outside && (await this.#problemAt(node.ref.address)))
         named.push({ ref: node.ref, answer })
       } catch (cause) {
-        if (!node.answers) node.silent(failureOf(cause).message)
+        if (!node.answers) node.silent(failureOf(cause))
       }
     })
     await this.#find(named)
@@ -155,9 +157,9 @@ export class Attachment {
   }
 
   /** A node that sends no batches reports its problems only in the reply to a ping. */
-  async #problemAt(address: string): Promise<string | undefined> {
+  async #problemAt(address: string): Promise<Problem | undefined> {
     const pong = await this.#call(address, (client) => client.ping()).catch(() => null)
-    return pong?.unserved && reportedProblem(pong.unserved)
+    return reportedProblem(pong ?? {})
   }
 
   async #call<T>(address: string, send: (client: RingClient) => Promise<T>): Promise<T> {

@@ -118,7 +118,7 @@ function takeOne(share: Share): Share {
   return { ...share, count: 1, ids: share.ids.splice(0, 1), ports: share.ports.splice(0, 1) }
 }
 
-const isNoneUp = (cause: unknown): boolean => cause instanceof LabFailure && cause.message.startsWith('no node came up')
+const isNoneUp = (cause: unknown): boolean => cause instanceof LabFailure && cause.reasonCode === 'none-up'
 
 /**
  * Runs a static bootstrap across threads, each step in lockstep. Returns the nodes that serve. Either all nodes get a
@@ -143,6 +143,8 @@ async function bootstrap({ threads, directory }: PlacementDeps, shares: readonly
   }
   const up = await inAll(() => ({ step: 'verify' }))
   if (up.length === 0)
-    throw new LabFailure('unavailable', `no node came up: 0 of ${shares.reduce((sum, { count }) => sum + count, 0)}`)
+    throw new LabFailure('unavailable', `no node came up: 0 of ${shares.reduce((sum, { count }) => sum + count, 0)}`, {
+      reasonCode: 'none-up'
+    })
   return up.map(({ id }) => id)
 }

@@ -156,7 +156,7 @@ export class PoolStream {
       const { id, address, state: before } = node
       if (DEAD_STATES.includes(before)) return []
       events.push({ type: 'node-state', node: id, address, before, after: 'crashed', reason: why, atMs })
-      return [stoppedView(node, { state: 'crashed', reason: why, sinceMs: atMs })]
+      return [stoppedView(node, { state: 'crashed', reason: why, reasonCode: 'host-ended', sinceMs: atMs })]
     })
     threads.update(thread, { nodes, removed: [] })
     // The thread's last batches must go out first.

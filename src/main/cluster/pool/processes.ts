@@ -142,7 +142,7 @@ export class Processes {
           return await this.#start(host, id, port)
         } catch (cause) {
           // A port that was chosen for the process may be taken before the process binds it.
-          const isPortLost = host.view === null && failureOf(cause).message.includes('port in use')
+          const isPortLost = host.view === null && failureOf(cause).reasonCode === 'port-in-use'
           const mayRetry = port === 0 && (isPortLost || (cause instanceof TakenId && id === null))
           if (!mayRetry || tried === IDS_TRIED) throw cause
         }

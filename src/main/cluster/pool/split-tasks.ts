@@ -1,7 +1,7 @@
 /** Splits a bulk task across hosts and reports its parts as one task. */
 import type { TaskView } from '../../../shared/model/types'
 import { widthOf } from '../../host/load/bulk'
-import { inDoubtReason, putsInDoubt } from '../../host/load/in-doubt'
+import { inDoubtFields } from '../../host/load/in-doubt'
 import { KeyNumbers } from '../../host/load/key-numbers'
 import type { BulkEntry, BulkRequest } from '../../host/protocol/operations'
 import type { HostBatch } from '../../host/protocol/batch'
@@ -38,8 +38,8 @@ function wholeOf(parts: readonly TaskView[], { total, members }: Split): TaskVie
   const ended = parts.find(({ state }) => state === 'failed') ?? parts.find(({ state }) => state === 'cancelled')
   const isRunning = parts.length < members.length || parts.some(({ state }) => state === 'running')
   const { task, title } = first
-  const inDoubt = parts.reduce((sum, part) => sum + putsInDoubt(part), 0)
-  const reason = ended?.state === 'cancelled' ? inDoubtReason(inDoubt) : ended?.reason
+  const inDoubt = parts.reduce((sum, part) => sum + (part.inDoubt ?? 0), 0)
+  const failure = ended?.reason === undefined ? {} : { reason: ended.reason }
   return {
     task,
     title,
@@ -47,7 +47,7 @@ function wholeOf(parts: readonly TaskView[], { total, members }: Split): TaskVie
     total,
     state: ended?.state ?? (isRunning ? 'running' : 'done'),
     startedAtMs: Math.min(...parts.map(({ startedAtMs }) => startedAtMs)),
-    ...(reason === undefined ? {} : { reason })
+    ...(ended?.state === 'cancelled' ? inDoubtFields(inDoubt) : failure)
   }
 }
 

@@ -7,16 +7,16 @@ import { exactLabel, widthsOfBytes } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import { DEAD_STATES, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
-import { isWaiting } from '../../../shared/model/restarting'
+import { type Coded, isWaiting, type Problem } from '../../../shared/model/reasons'
 import type { Neighbours } from '../../chord/messages'
 import { accountRefusal } from '../../rpc/security/account-check'
 import type { Credentials } from '../../rpc/security/credentials'
-import { isExpiry } from '../../rpc/security/ring-token'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { ProcessOps } from '../observer/commands'
 import type { HostResponse } from '../../host/protocol/operations'
 import { RemoteHost, type RemoteHostOptions } from './remote-host'
 import { RemoteNode } from './remote-node'
+import { IdWidthError } from '../../chord/errors'
 
 export interface AttachedNodeOptions extends RemoteHostOptions {
   readonly credentials: Credentials
@@ -29,7 +29,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   refusesPolls = false
   #hasAnswered: boolean
   /** The problem of a node that has found the lab's token expired. It lasts until the lab attaches again. */
-  #expiry: string | undefined
+  #expiry: Problem | undefined
 
   /** `first`: its reply to the `neighbours` call that discovered it; null if other nodes report it as silent. */
   constructor(ref: NodeRef, first: Neighbours | null, options: AttachedNodeOptions) {
@@ -50,7 +50,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
 
   /** Starts observing. Resolves on the first view, or when the node refuses and stays visible only from outside. */
   async open(): Promise<void> {
-    if (!this.#hasAnswered) return this.enter('hung', 'no answer: its peers find it silent', true)
+    if (!this.#hasAnswered) return this.enter('hung', { reason: 'no answer: its peers find it silent' }, true)
     const { credentials, zeroMs } = this.options
     const connection = new RemoteNode({
       address: this.ref.address,
@@ -61,7 +61,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
         // Keep the address that we reached it at.
         this.onBatch(batch, missed, { address: this.ref.address, port: this.view.port })
       },
-      cut: (why) => this.silent(why.message),
+      cut: (why) => this.silent(why),
       silence: (isSilent) => this.silence(isSilent),
       expired: (why) => this.#onExpired(why)
     })
@@ -79,7 +79,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
    * Applies its reply to a `neighbours` poll at `address`, which is new if the node has restarted elsewhere. `problem` is
    * what it reports in the reply to a ping.
    */
-  async see(address: string, answer: Neighbours, problem?: string): Promise<void> {
+  async see(address: string, answer: Neighbours, problem?: Problem): Promise<void> {
     if (this.isClosed) return
     if (address !== this.ref.address) {
       this.ref = { id: this.ref.id, address }
@@ -96,15 +96,14 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 
   /** Replaces the view with what can be known from outside, and reports any change. */
-  #seeFromOutside({ predecessor, successors, servedFrom }: Beliefs, reason: string | undefined): void {
+  #seeFromOutside({ predecessor, successors, servedFrom }: Beliefs, problem: Problem | undefined): void {
     const { state, sinceMs, startedAtMs } = this.view
     const seen = { startedAtMs, predecessor, successors, servedFrom }
-    const view: NodeView = { ...blankView(this.ref, state, sinceMs), ...seen, outside: true }
-    if (reason !== undefined) view.reason = reason
+    const view: NodeView = { ...blankView(this.ref, state, sinceMs), ...seen, outside: true, ...problem }
     if (state === 'running' && isDeepStrictEqual(view, this.view)) return
     this.view = view
     if (state === 'running') this.emit([])
-    else this.enter('running', reason)
+    else this.enter('running', problem)
   }
 
   /** The node is alive, but from now on the lab sees it at most from outside. */
@@ -112,28 +111,29 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     if (this.isClosed) return
     this.connection?.close()
     this.connection = null
-    this.#expiry ??= `${why} (attach again with a new token)`
+    this.#expiry ??= { reason: `${why} (attach again with a new token)`, reasonCode: 'token-expired' }
     this.#seeFromOutside(this.view, this.#expiry)
   }
 
   /** The node runs again, and waits for other nodes. */
-  #onWaiting(reason: string): void {
-    if (this.view.state !== 'starting') return this.enter('starting', reason)
-    if (this.isClosed || this.view.reason === reason) return
-    this.view = { ...this.view, reason }
+  #onWaiting(problem: Problem): void {
+    if (this.view.state !== 'starting') return this.enter('starting', problem)
+    if (this.isClosed || this.view.reason === problem.reason) return
+    this.view = { ...this.view, ...problem }
     this.emit([])
   }
 
   /** Marks the node as unresponsive. A refused connection proves that it is gone; any other error is inconclusive. */
-  silent(why: string): void {
-    this.refusesPolls = isExpiry(why)
-    if (this.refusesPolls) return this.#onExpired(why)
-    if (isWaiting(why)) return this.#onWaiting(why)
+  silent(why: Coded & { message: string }): void {
+    const { message, reasonCode } = why
+    this.refusesPolls = reasonCode === 'token-expired'
+    if (this.refusesPolls) return this.#onExpired(message)
+    if (isWaiting(why)) return this.#onWaiting({ reason: message, reasonCode })
     const { state } = this.view
     if (this.isClosed || DEAD_STATES.includes(state)) return
     this.isSilent = true
-    const isGone = /ECONNREFUSED|stream ended/.test(why)
-    this.enter(isGone ? (state === 'leaving' ? 'left' : 'crashed') : 'hung', `no answer: ${why}`)
+    const isGone = reasonCode === 'connection-refused' || reasonCode === 'stream-ended'
+    this.enter(isGone ? (state === 'leaving' ? 'left' : 'crashed') : 'hung', { reason: `no answer: ${message}` })
   }
 
   async crash(): Promise<HostResponse<'crash'>> {
@@ -189,15 +189,15 @@ function beliefsOf({ predecessor, successors, servedFrom }: Neighbours): Beliefs
 
 /** Turns the failure of the first contact into an error that names the address. */
 export function noRingAt(address: string, cause: unknown): LabFailure {
-  const { message } = failureOf(cause)
-  const width = /id is not \d+ bytes: (\d+)/.exec(message)?.[1]
-  if (width !== undefined)
+  const failure = failureOf(cause)
+  const { message, reasonCode } = failure
+  if (cause instanceof IdWidthError)
     return new LabFailure(
       'conflict',
-      `ring with another id width: ${address} has ids of ${widthsOfBytes(Number(width))} bits`
+      `ring with another id width: ${address} has ids of ${widthsOfBytes(cause.bytes)} bits`
     )
-  if (message.startsWith('no node answers at') || isWaiting(message)) return new LabFailure('unavailable', message)
-  const refuses = /^(?:token |role may not |certificate |it (?:uses|does not use) TLS)/.test(message)
+  if (reasonCode === 'no-listener' || isWaiting(failure)) return new LabFailure('unavailable', message)
+  const refuses = reasonCode === 'credentials' || reasonCode === 'token-expired'
   if (refuses) return new LabFailure('unavailable', `node refuses: ${address}: ${message}`)
   return new LabFailure('unavailable', accountRefusal(address) ?? `no ring node answers at ${address}: ${message}`)
 }

@@ -7,6 +7,7 @@ import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import { mintToken } from '../../rpc/security/ring-token'
 import { LabFailure } from '../../host/protocol/failure'
 import { guard, release } from './orphan-guard'
+import type { Coded, ReasonCode } from '../../../shared/model/reasons'
 
 /** How to start `torus-lab` on this machine. */
 export interface NodeProgram {
@@ -88,11 +89,13 @@ export class NodeChild {
     this.#child.on('exit', () => release(pid))
     const waitFor = (event: string): Promise<Listening> =>
       new Promise((resolve, reject) => {
+        let reasonCode: ReasonCode | undefined
         eachLine(stdout, (line) => {
           const message = parseLine(line)
           if (message?.event === event) resolve(message)
+          else if (message?.event === 'failed') reasonCode = message.reasonCode
         })
-        void this.ended.then((how) => reject(new LabFailure('unavailable', this.why(how))))
+        void this.ended.then((how) => reject(new LabFailure('unavailable', this.why(how), { reasonCode })))
       })
     this.listening = waitFor('listening')
     this.running = waitFor('running').then(() => undefined)
@@ -132,9 +135,11 @@ export class NodeChild {
   }
 }
 
-function parseLine(line: string): (Listening & { event: string }) | null {
+type Notice = Listening & Coded & { event: string }
+
+function parseLine(line: string): Notice | null {
   try {
-    return JSON.parse(line) as Listening & { event: string }
+    return JSON.parse(line) as Notice
   } catch {
     return null
   }

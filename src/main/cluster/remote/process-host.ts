@@ -191,7 +191,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     this.isSilent = false
     const { state } = this.#seen()
     if (how === 'exit code 0') this.enter('left')
-    else this.enter(state === 'starting' || state === 'joining' ? 'failed' : 'crashed', child.why(how))
+    else this.enter(state === 'starting' || state === 'joining' ? 'failed' : 'crashed', { reason: child.why(how) })
   }
 }
 

@@ -8,6 +8,7 @@ import type { Handlers, HostOp, HostRequest, HostResponse, ProcessFolder } from 
 import type { HostBatch, Timed } from '../../host/protocol/batch'
 import type { RemoteNode } from './remote-node'
 import type { RingToEnter } from './child-process'
+import type { Problem } from '../../../shared/model/reasons'
 
 export interface RemoteHostOptions {
   /** The wall time at lab time zero, in ms since 1970. */
@@ -80,7 +81,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   protected silence(isSilent: boolean): void {
     if (this.view === null || DEAD_STATES.includes(this.view.state)) return
     this.isSilent = isSilent
-    if (isSilent) this.enter('hung', 'no answer: its process is silent')
+    if (isSilent) this.enter('hung', { reason: 'no answer: its process is silent' })
     else if (this.view.state === 'hung') this.enter(this.reportedState)
   }
 
@@ -100,12 +101,12 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   }
 
   /** Reports a state that the lab observed and the node cannot report. `isFirst`: the node is new to the list. */
-  protected enter(state: NodeState, reason?: string, isFirst = false): void {
+  protected enter(state: NodeState, problem?: Problem, isFirst = false): void {
     if (this.view === null || this.isClosed || (this.view.state === state && !isFirst)) return
-    const { reason: _, ...view } = this.view
+    const { reason: _, reasonCode: __, ...view } = this.view
     const atMs = this.options.atMs()
-    const why = reason === undefined ? {} : { reason }
-    const change = { state, sinceMs: atMs, ...why }
+    const why = problem === undefined ? {} : { reason: problem.reason }
+    const change = { state, sinceMs: atMs, ...problem }
     this.view = DEAD_STATES.includes(state) ? stoppedView(view, change) : { ...view, ...change }
     const before = isFirst ? null : view.state
     const { id: node, address, keys } = view

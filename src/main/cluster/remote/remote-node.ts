@@ -14,6 +14,8 @@ import { correctionOf, offsetOf, type ClockSample } from './clock-offset'
 import { readShifted, shiftCalls, writeShifted } from './time-shift'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../../host/time/real-timer'
+import { REASON_CODES } from '../../../shared/model/reasons'
+import { decodeOlderTexts } from '../../../shared/model/older-texts'
 
 /** The bounds of the reconnection backoff. */
 const FIRST_PAUSE_MS = 50
@@ -129,10 +131,12 @@ export class RemoteNode {
 
   async #answerOf(command: string, request: string): Promise<Answer__Output> {
     const answer = await this.#client.call(command, request, Infinity).catch((cause: unknown) => {
-      const { code, message } = failureOf(cause)
-      throw new LabFailure(code, message)
+      throw LabFailure.of(failureOf(cause))
     })
-    if (answer.code !== '') throw new LabFailure(answer.code as LabFailure['code'], answer.message)
+    if (answer.code !== '') {
+      const reasonCode = REASON_CODES.find((one) => one === answer.reasonCode)
+      throw new LabFailure(answer.code as LabFailure['code'], answer.message, { reasonCode })
+    }
     return answer
   }
 
@@ -211,6 +215,7 @@ export class RemoteNode {
     const batch = readShifted(changes, this.#shiftMs) as HostBatch | ReplicaChangesPiece
     if ('copyPiece' in batch) return void this.#pieces.push(Buffer.from(batch.copyPiece, 'base64'))
     if (this.#pieces.length > 0) batch.copyNews = Buffer.concat(this.#pieces.splice(0))
+    decodeOlderTexts({ nodes: batch.nodes })
     batch.copyShiftMs = this.#shiftMs
     if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.#shiftMs)
     this.#options.batch(batch, missed)

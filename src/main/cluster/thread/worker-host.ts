@@ -85,7 +85,7 @@ export class WorkerHost implements HostConnection {
     const waiting = this.#waiting.get(message.id)
     this.#waiting.delete(message.id)
     if (message.t === 'answer') waiting?.resolve(message.value as never)
-    else waiting?.reject(new LabFailure(message.error.code, message.error.message))
+    else waiting?.reject(LabFailure.of(message.error))
   }
 
   #ended(reason: string): void {

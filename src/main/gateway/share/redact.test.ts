@@ -24,3 +24,13 @@ it("hides the values in a load's verdict and a scenario's failures", () => {
   const data = { verdict: { violation: { text: 'read 17' } }, scenario: { failures: ['apple is red'] } }
   expect(redact(data, HIDDEN)).toEqual({ verdict: {}, scenario: { failures: ['An expectation was not met.'] } })
 })
+
+it('shows no reason code that tells more than the text without its details', () => {
+  const deleted = { reason: 'disk is refusing writes: data folder was deleted', reasonCode: 'folder-deleted' }
+  const restarting = { reason: 'ring is restarting: start 10.0.0.2:7000', reasonCode: 'restarting' }
+  expect(redact([deleted, restarting], HIDDEN)).toEqual([
+    { reason: 'disk is refusing writes' },
+    { reason: 'ring is restarting', reasonCode: 'restarting' }
+  ])
+  expect(redact(restarting, { ...HIDDEN, isProgram: true })).not.toHaveProperty('reasonCode')
+})

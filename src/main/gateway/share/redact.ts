@@ -2,6 +2,7 @@
  * Removes from updates and replies what viewers must not learn. Any text may quote a path, a token or a value, so every
  * string is cut before its details unless its field is listed here. A new field is therefore cut by default.
  */
+import type { ReasonCode } from '../../../shared/model/reasons'
 
 /** What the lab and its presenter allow. */
 export interface Disclosure {
@@ -29,6 +30,8 @@ const VERBATIM: ReadonlySet<string> = new Set([
 
 /** Events whose `text` describes an action or a fault. */
 const DESCRIPTIONS: ReadonlySet<unknown> = new Set(['user', 'fault', 'break'])
+
+const SHOWN_REASONS: ReadonlySet<unknown> = new Set<ReasonCode>(['restarting', 'ring-ended'])
 
 /** Messages put their details last: after a colon, in quotes or brackets, or as a word that contains a slash. */
 const DETAILS = /:|["“`{[]|(?:^|\s)(?:'|[^\s:/\\]*[/\\])/
@@ -82,6 +85,9 @@ function fieldOf(parent: Fields, name: string, disclosure: Disclosure): unknown 
     case 'why':
       if (isProgram && field !== null && field !== 'timeout') return PROGRAM_ERROR
       break
+    // Any other code would tell more than a text without its details does.
+    case 'reasonCode':
+      return !isProgram && SHOWN_REASONS.has(field) ? field : undefined
     case 'result':
       if (isProgram && parent['ok'] === false) return PROGRAM_ERROR
   }

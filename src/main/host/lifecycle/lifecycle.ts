@@ -22,6 +22,7 @@ import { type StartingNode, Startup } from './startup'
 import { CommandQueues } from './command-queue'
 import { withTimeout } from '../../chord/timers'
 import type { Platform } from '../platform/platform'
+import type { Problem } from '../../../shared/model/reasons'
 
 /** Timeouts for a leave that makes no progress, and for a joining node to become ready. */
 const LEAVE_TIMEOUT_MS = 10_000
@@ -86,7 +87,7 @@ export class Lifecycle {
     const reason = `node crashed while ${entry.state}: ${exactLabel(id)}`
     // The event comes first, so that the keys are still there at any earlier time, however long the crash takes.
     reporter.enter(entry, 'crashed')
-    const keysLost = this.#end(entry, running, 'crashed', reason)
+    const keysLost = this.#end(entry, running, 'crashed', { reason, reasonCode: 'node-crashed' })
     return { node: reporter.view(entry), keysLost }
   }
 
@@ -256,7 +257,8 @@ export class Lifecycle {
 
   /** Rolls back a start. Data that the node saved in an earlier run stays for the next one. */
   #undo({ entry, unlock, folder }: StartingNode): void {
-    if (entry.running !== null) this.#end(entry, entry.running, null, `start was aborted: ${exactLabel(entry.id)}`)
+    if (entry.running !== null)
+      this.#end(entry, entry.running, null, { reason: `start was aborted: ${exactLabel(entry.id)}` })
     if (this.#deps.nodeTable.find(entry.id) === entry) this.#remove(entry)
     if (folder.isNew) this.#deps.factory.data?.discard(entry.id)
     unlock()
@@ -362,7 +364,7 @@ export class Lifecycle {
       onFatal: (reason) => {
         if (entry.running !== running) return
         this.#deps.reporter.enter(entry, 'crashed', reason)
-        this.#end(entry, running, 'crashed', reason)
+        this.#end(entry, running, 'crashed', { reason })
       }
     })
     entry.savedKeys = factory.data === null ? undefined : 0
@@ -378,14 +380,14 @@ export class Lifecycle {
   }
 
   /**
-   * Crashes a node; its waiters fail with `reason`. The manifest records `state` unless it is null. Returns how many
+   * Crashes a node; its waiters fail with `why`. The manifest records `state` unless it is null. Returns how many
    * keys lost their newest write.
    */
-  #end(entry: NodeEntry, running: RunningNode, state: ManifestNode['state'] | null, reason: string): number {
+  #end(entry: NodeEntry, running: RunningNode, state: ManifestNode['state'] | null, why: Problem): number {
     this.#count(entry)
     entry.captureView()
     this.#running.delete(running)
-    const lost = running.crash(reason)
+    const lost = running.crash(why)
     this.#reservePort(entry)
     if (state !== null) void this.#note(entry, state)
     this.#deps.factory.data?.release(entry.id, running.records.ended)
@@ -406,7 +408,10 @@ export class Lifecycle {
     const { reporter } = this.#deps
     const queues = this.#queues
     const { running } = entry
-    if (running === null) throw new LabFailure('cancelled', `node crashed while starting: ${exactLabel(entry.id)}`)
+    if (running === null)
+      throw new LabFailure('cancelled', `node crashed while starting: ${exactLabel(entry.id)}`, {
+        reasonCode: 'node-crashed'
+      })
     try {
       // A node must be in the manifest before it accepts any key.
       await running.lifetime.unlessOver(this.#note(entry, 'up'))
@@ -414,10 +419,10 @@ export class Lifecycle {
       await running.lifetime.unlessOver(this.#serving(running))
     } catch (cause) {
       if (entry.running !== running || queues !== this.#queues) throw cause
-      const { code, message } = failureOf(cause)
-      reporter.enter(entry, 'failed', message)
-      this.#end(entry, running, 'failed', message)
-      throw new LabFailure(code, message)
+      const failure = failureOf(cause)
+      reporter.enter(entry, 'failed', failure.message)
+      this.#end(entry, running, 'failed', { reason: failure.message })
+      throw LabFailure.of(failure)
     }
   }
 

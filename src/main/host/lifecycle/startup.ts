@@ -86,7 +86,7 @@ export class Startup {
     })
     await queues.run.unlessOver(Promise.resolve())
     if (up.length === 0 && !errors.some(({ code }) => code !== undefined))
-      throw new LabFailure('unavailable', `no node came up: 0 of ${count}`)
+      throw new LabFailure('unavailable', `no node came up: 0 of ${count}`, { reasonCode: 'none-up' })
     return { nodes: up, ...(errors.length === 0 ? {} : { folderErrors: errors }) }
   }
 

@@ -25,6 +25,7 @@ import type { KeyIndex } from '../keys/key-index'
 import { type NodeDeps, RunningNode } from './running-node'
 import { processNumbers } from './trace-ids'
 import type { Platform } from '../platform/platform'
+import { reasonCodeOf } from '../../../shared/model/reasons'
 
 /** How many system-assigned ports to try before giving up on finding one that no listed node has. */
 const PORTS_TRIED = 32
@@ -134,7 +135,11 @@ export class NodeFactory {
     } catch (cause) {
       if (cause instanceof LabFailure) throw cause
       const error = ChordError.from(cause)
-      throw new LabFailure(error.code === 'refused' ? 'conflict' : failureOf(error).code, error.message)
+      throw new LabFailure(
+        error.code === 'refused' ? 'conflict' : failureOf(error).code,
+        error.message,
+        reasonCodeOf(error)
+      )
     }
   }
 

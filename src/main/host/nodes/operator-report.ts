@@ -4,6 +4,7 @@ import { type NodeSetup, silentText, waitsText } from '../../../shared/wording/r
 import type { OperatorReport } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 import { clip } from '../../rpc/wire/frames'
+import type { Problem } from '../../../shared/model/reasons'
 
 /** Keeps the reply small, since peers ping too. */
 const MAX_SILENT = 8
@@ -15,17 +16,20 @@ export interface OperatorReportOptions extends NodeSetup {
 /** Omits every part that has nothing to say. `diskRefusal` is the store's. */
 export function operatorReportOf(
   { waits, silentPeers, restart }: ChordNode,
-  diskRefusal: string | null,
+  diskRefusal: Problem | null,
   options: OperatorReportOptions
 ): OperatorReport {
   const silent = silentPeers.slice(0, MAX_SILENT).map((node) => ({ node, notice: silentText([node], options) }))
   const absent = restart?.absent.slice(0, MAX_LISTED) ?? []
-  const problem = waits.length > 0 ? waitsText(waits, options) : diskRefusal && clip(diskRefusal)
+  const problem: Problem | null =
+    waits.length > 0
+      ? { reason: waitsText(waits, options), reasonCode: 'range-wait' }
+      : diskRefusal && { ...diskRefusal, reason: clip(diskRefusal.reason) }
   // Either problem also keeps a node from handing in its records, so it comes before a wait for no missing node.
   const unserved = (restart?.missing.length === 0 ? problem : null) ?? restart?.problem ?? problem
   return {
     ...options.report?.(),
-    ...(unserved !== null && { unserved }),
+    ...(unserved !== null && { unserved: unserved.reason, unservedCode: unserved.reasonCode }),
     ...(silent.length > 0 && { silent }),
     ...(absent.length > 0 && { absent })
   }

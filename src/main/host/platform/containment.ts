@@ -10,7 +10,7 @@ import { guarded, type OnError, rethrow } from '../../util/guarded'
 /** Test runs set this variable, so that no bug hides in a log. A browser has no `process`. */
 export const IS_STRICT = globalThis.process?.env?.['TORUS_LAB_STRICT'] === '1'
 /** The start of every log entry and crash reason for an unexpected exception. */
-export const UNEXPECTED = 'unexpected exception: '
+const UNEXPECTED = 'unexpected exception: '
 export const LOGGED_FRAMES = 6
 
 /** The log entry for an unexpected exception: its message, and then its stack. */
@@ -44,7 +44,8 @@ export class Containment {
     if (this.#deps.isStrict) return rethrow(cause)
     const text = describeException(cause)
     // A caller that retries would fill the log with copies.
-    if (text !== this.#lastLogged) this.#deps.emit({ type: 'node-error', node: this.#deps.node, text })
+    if (text !== this.#lastLogged)
+      this.#deps.emit({ type: 'node-error', node: this.#deps.node, text, reasonCode: 'unexpected' })
     this.#lastLogged = text
   }
 

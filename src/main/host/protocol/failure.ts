@@ -3,14 +3,22 @@ import type { Failure, FailureCode } from '../../../shared/api/contract'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import type { Id } from '../../../shared/ring/ids'
+import { type Coded, type ReasonCode, reasonCodeOf } from '../../../shared/model/reasons'
 
 export class LabFailure extends Error {
   readonly code: FailureCode
+  readonly reasonCode: ReasonCode | undefined
 
-  constructor(code: FailureCode, message: string, options?: ErrorOptions) {
+  constructor(code: FailureCode, message: string, options?: ErrorOptions & Coded) {
     super(message, options)
     this.name = 'LabFailure'
     this.code = code
+    this.reasonCode = options?.reasonCode
+  }
+
+  /** The inverse of `failureOf`. */
+  static of({ code, message, reasonCode }: Failure, cause?: unknown): LabFailure {
+    return new LabFailure(code, message, { reasonCode, cause })
   }
 }
 
@@ -37,7 +45,8 @@ const FROM_CHORD: Record<ChordErrorCode, FailureCode> = {
 
 /** Converts any thrown value to plain data for a reply. */
 export function failureOf(cause: unknown): Failure {
-  if (cause instanceof LabFailure) return { code: cause.code, message: cause.message }
-  if (cause instanceof ChordError) return { code: FROM_CHORD[cause.code], message: cause.message }
+  if (cause instanceof LabFailure) return { code: cause.code, message: cause.message, ...reasonCodeOf(cause) }
+  if (cause instanceof ChordError)
+    return { code: FROM_CHORD[cause.code], message: cause.message, ...reasonCodeOf(cause) }
   return { code: 'internal', message: messageOf(cause) }
 }

@@ -1,5 +1,6 @@
 /** A cancellation scope: when it ends, waiting callers fail at once instead of waiting for their results. */
 import { LabFailure } from '../protocol/failure'
+import type { ReasonCode } from '../../../shared/model/reasons'
 
 export class Lifetime {
   readonly #waiting = new Set<(error: LabFailure) => void>()
@@ -10,9 +11,9 @@ export class Lifetime {
   }
 
   /** Fails all current and future waiters with this reason. The first reason wins. */
-  end(reason: string): void {
+  end(reason: string, reasonCode?: ReasonCode): void {
     if (this.#ending !== null) return
-    this.#ending = new LabFailure('cancelled', reason)
+    this.#ending = new LabFailure('cancelled', reason, { reasonCode })
     for (const reject of this.#waiting) reject(this.#ending)
     this.#waiting.clear()
   }

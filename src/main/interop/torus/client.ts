@@ -58,7 +58,7 @@ export class TorusClient {
   }
 }
 
-/** Marks UNIMPLEMENTED for `speaksAnother`, because each language's gRPC words it differently. */
+/** Each language's gRPC has its own words for UNIMPLEMENTED, some of which do not say so. */
 function failureOf({ code, details }: ServiceError): ChordError {
   return errorOf(code, code === status.UNIMPLEMENTED ? `unimplemented: ${details}` : details)
 }

@@ -78,6 +78,6 @@ export class TorusDetection {
 }
 
 /** Whether an error means that the node does not implement our services. */
-export function speaksAnother({ code, message }: ChordError): boolean {
-  return code !== 'timeout' && /unknown service toruslab|does not implement the method|unimplemented/i.test(message)
+export function speaksAnother({ reasonCode }: ChordError): boolean {
+  return reasonCode === 'unimplemented'
 }

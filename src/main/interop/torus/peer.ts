@@ -5,7 +5,6 @@ import { idBefore } from '../../chord/arcs'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'
 import { isVisible } from '../../chord/records/records'
-import { TOO_LARGE } from '../../rpc/wire/status'
 import type { TorusClient } from './client'
 import { hexOf, idFromHex, idToRequest, nodeFromWire } from './ids'
 
@@ -58,7 +57,7 @@ export class TorusPeer {
       return await this.#transfer(address, start, end, timeoutMs)
     } catch (cause) {
       const middle = halfway(start, end)
-      if (!TOO_LARGE.test(ChordError.from(cause).message) || middle === start) throw cause
+      if (ChordError.from(cause).reasonCode !== 'too-large' || middle === start) throw cause
       const first = await this.range(address, start, middle, timeoutMs)
       return first.concat(await this.range(address, middle, end, timeoutMs))
     }

@@ -23,7 +23,7 @@ export function clockCommands(lab: LabContext): Commands<'clock'> {
       const { method, isAnswer, from, to } = message
       const text = `${decision} ${isAnswer ? `the reply to ${method}` : method} from ${nodeLabel(from)} to ${nodeLabel(to)}`
       const isDrop = decision === 'drop'
-      model.emit({ type: 'user', action: 'clock.decide', text, nodes: [from, to], isDrop })
+      model.emit({ type: 'user', action: 'clock.decide', text, nodes: [from, to], isDrop, method })
       if (isDrop) lab.slowMotion.onDrop(message)
       return {}
     },

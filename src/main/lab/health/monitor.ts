@@ -44,7 +44,7 @@ import { failedStart, silentNodes, unservedRanges, withProblems, withSilent, wit
 import { countOwnerless } from './ownerless'
 import { IdealRing } from '../../invariants/ideal-ring'
 import { hasUnknownCounts } from '../../../shared/model/key-counts'
-import { isWaiting } from '../../../shared/model/restarting'
+import { isWaiting } from '../../../shared/model/reasons'
 
 /** Lost keys: how many, by cause, and whether their notice is still active. */
 export interface LossInput {
@@ -183,7 +183,7 @@ export class HealthMonitor {
     const silent = silentNodes(live, waits)
     const summary = withProblems(
       withWaits(condition(view, input, live, truth, isPadding, external.length), waits),
-      [...live, ...nodes.filter(({ state, reason }) => state === 'starting' && isWaiting(reason))],
+      [...live, ...nodes.filter((node) => node.state === 'starting' && isWaiting(node))],
       input.restartable
     )
     if (nodes.length === 0 && input.starting === null && input.startFailure != null)

@@ -1,7 +1,7 @@
 /** Why requests keep failing in a lab's ring: ranges that wait for silent nodes, and live nodes with a problem. */
 import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
-import { FOLDER_DELETED, headlineOf, TOKEN_EXPIRED } from '../../../shared/wording/node-problems'
+import { headlineOf } from '../../../shared/wording/node-problems'
 import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
 import { capitalized, plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
@@ -52,7 +52,7 @@ export function failedStart(message: string): Condition {
 }
 
 /** Whether the node has noticed that its folder is gone. */
-export const hasLostFolder = ({ reason }: NodeView): boolean => reason?.includes(FOLDER_DELETED) === true
+export const hasLostFolder = ({ reasonCode }: NodeView): boolean => reasonCode === 'folder-deleted'
 
 /** Adds the first problem of a live node to a summary, in the same way as the waits. */
 export function withProblems(
@@ -60,10 +60,10 @@ export function withProblems(
   live: readonly NodeView[],
   restartable: readonly Id[] = []
 ): Condition {
-  const problems = live.flatMap(({ id, reason }) =>
-    reason === undefined ? [] : { id, reason, headline: headlineOf(reason) }
+  const problems = live.flatMap(({ id, reason, reasonCode }) =>
+    reason === undefined ? [] : { id, reason, reasonCode, headline: headlineOf(reason) }
   )
-  const first = problems.find(({ headline }) => headline === TOKEN_EXPIRED) ?? problems[0]
+  const first = problems.find(({ reasonCode }) => reasonCode === 'token-expired') ?? problems[0]
   if (first === undefined) return condition
   const label = nodeLabel(first.id)
   const advice = `. Running nodes with intact folders hold all its keys, so you can also crash ${label} and restart it.`
@@ -71,7 +71,7 @@ export function withProblems(
   const unserved = condition.unserved === undefined ? text : `${condition.unserved} ${text}`
   const isUnsettled = condition.unserved !== undefined || condition.level === 'healing' || condition.level === 'lost'
   // After an expiry the lab's views no longer change, so it cannot tell whether the ring is healing.
-  if (isUnsettled && first.headline !== TOKEN_EXPIRED) return { ...condition, unserved }
+  if (isUnsettled && first.reasonCode !== 'token-expired') return { ...condition, unserved }
   const short = capitalized(first.headline)
   const reporters = problems.filter(({ headline }) => headline === first.headline).length
   return {

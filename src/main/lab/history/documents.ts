@@ -76,12 +76,10 @@ function snapshotOf(recording: Recording, state: LabState, records: SnapshotReco
 /** Adds the warning and the checksum. A document is saved on one line before a recording, and indented otherwise. */
 export async function completed({ snapshot, facts }: Draft, recording?: RecordingSize): Promise<Snapshot> {
   const warningFor = (fileBytes: number) => exportWarning(facts, { fileBytes, recordingBytes: recording?.bytes ?? 0 })
-  const withWarning = (warning: string | undefined): Snapshot =>
-    warning === undefined ? snapshot : { ...snapshot, warning }
   // Serializing is slow, so the checksum's pass also measures the document.
   let bytes = 0
-  const document = await withSum(withWarning(warningFor(0)), (part) => (bytes += Buffer.byteLength(part)))
+  const document = await withSum({ ...snapshot, ...warningFor(0) }, (part) => (bytes += Buffer.byteLength(part)))
   const rest = `,"sum":"${document.sum}"\n`.length + (recording?.chars ?? indentChars(document))
-  const warning = warningFor(bytes + rest)
-  return warning === document.warning ? document : withSum(withWarning(warning))
+  const final = warningFor(bytes + rest)
+  return final.warning === document.warning ? document : withSum({ ...snapshot, ...final })
 }

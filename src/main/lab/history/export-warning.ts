@@ -1,10 +1,11 @@
 /** Decides the warning of every exported snapshot: what it lacks, and whether the lab can open it whole. Pure. */
-import { awaitsFolders } from '../../../shared/model/restarting'
+import { awaitsFolders } from '../../../shared/model/reasons'
 import { paddingAmong } from '../../../shared/model/padding'
 import { DEAD_STATES, type LabState, LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
 import { MAX_OPENED_RECORDING_BYTES, MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { count, plural } from '../../../shared/util/words'
+import type { SnapshotWarning, WarningCode } from '../../../shared/formats/snapshot'
 
 /** What the lab knows about a snapshot besides its contents. */
 export interface ExportFacts {
@@ -33,45 +34,44 @@ export interface ExportSizes {
 /** A clause whose subject is the snapshot, and what the user can do about it. */
 interface Problem {
   text: string
+  codes: WarningCode[]
   advice?: string | undefined
 }
 
 const RESTART_ADVICE = 'restart the nodes that are down, and export again'
 
-/** The warning, or undefined if the snapshot is whole and opens. */
-export function exportWarning(facts: ExportFacts, sizes: ExportSizes): string | undefined {
+/** The warning; empty if the snapshot is whole and opens. */
+export function exportWarning(facts: ExportFacts, sizes: ExportSizes): SnapshotWarning {
   // A snapshot of a student's program never lists keys.
   const problems = [...(facts.state.settings.program === true ? [] : ringProblems(facts)), ...sizeProblems(sizes)]
-  if (problems.length === 0) return undefined
+  if (problems.length === 0) return {}
   const advice = new Set(problems.flatMap((problem) => problem.advice ?? []))
-  return [`snapshot ${problems.map(({ text }) => text).join(', and ')}`, ...advice].join('; ')
+  return {
+    warning: [`snapshot ${problems.map(({ text }) => text).join(', and ')}`, ...advice].join('; '),
+    warningCodes: [...new Set(problems.flatMap(({ codes }) => codes))]
+  }
 }
-
-/** Whether a warning says only that keys are lost. Such a snapshot has all that the running nodes hold. */
-export const lacksOnlyLostKeys = (warning: string): boolean =>
-  /^snapshot lacks [\d,]+ keys? that no running node holds(;|$)/.test(warning)
-
-/** Whether a warning says only that keys are lost, and that no restart brings them back. */
-export const lacksOnlyKeysLostForGood = (warning: string): boolean =>
-  lacksOnlyLostKeys(warning) && !warning.includes(RESTART_ADVICE)
-
-/** Whether a warning says that the ring had keys, or may have had some, that the snapshot does not list. */
-export const hasUnknownKeys = (warning: string): boolean => /lacks all |may lack keys/.test(warning)
 
 function ringProblems(facts: ExportFacts): Problem[] {
   const { state, keysError } = facts
-  const texts = [
-    state.aside !== undefined && 'holds a temporary ring, not the one that is set aside',
-    state.nodes.length === 0 && state.health.unserved !== undefined && 'is empty because the ring did not start',
-    facts.isRefilling && 'was taken while the ring was being filled, so it may lack keys',
-    awaitsFolders(state.nodes) && 'was taken while the ring was restarting, so it may lack keys',
-    keysError !== undefined && state.keys > 0 && `lacks all ${plural(state.keys, 'key')} of its moment (${keysError})`
+  const hasNotStarted = state.nodes.length === 0 && state.health.unserved !== undefined
+  return [
+    ...problemsOf('temporary-ring', [
+      state.aside !== undefined && 'holds a temporary ring, not the one that is set aside'
+    ]),
+    ...problemsOf('not-started', [hasNotStarted && 'is empty because the ring did not start']),
+    ...problemsOf('unknown-keys', [
+      facts.isRefilling && 'was taken while the ring was being filled, so it may lack keys',
+      awaitsFolders(state.nodes) && 'was taken while the ring was restarting, so it may lack keys',
+      keysError !== undefined && state.keys > 0 && `lacks all ${plural(state.keys, 'key')} of its moment (${keysError})`
+    ]),
+    ...downProblems(facts),
+    ...problemsOf('unknown-keys', unreadableNodes(facts))
   ]
-  return [...problemsOf(texts), ...downProblems(facts), ...problemsOf(unreadableNodes(facts))]
 }
 
-const problemsOf = (texts: (string | false)[], advice?: string): Problem[] =>
-  texts.flatMap((text) => (text === false ? [] : [{ text, advice }]))
+const problemsOf = (code: WarningCode, texts: (string | false)[]): Problem[] =>
+  texts.flatMap((text) => (text === false ? [] : [{ text, codes: [code] }]))
 
 const mayLack = (nodes: number, one: string, several = one): string | false =>
   nodes > 0 && `may lack keys of ${plural(nodes, `node ${one}`, `nodes ${several}`)}`
@@ -82,11 +82,14 @@ function downProblems({ state: { nodes, health }, lostKeys, unreadFolders }: Exp
   const lost = lostKeys === undefined ? health.lostKeys - hung : lostKeys + host
   const canRestart =
     lostKeys !== undefined && nodes.some(({ state, kept = 0 }) => DEAD_STATES.includes(state) && kept > 0)
-  const texts = [
-    lost > 0 && `lacks ${plural(lost, 'key')} that no running node holds`,
-    mayLack(unreadFolders, 'that was down when the ring was opened', 'that were down when the ring was opened')
+  const problems = [
+    ...problemsOf('lost-keys', [lost > 0 && `lacks ${plural(lost, 'key')} that no running node holds`]),
+    ...problemsOf('unknown-keys', [
+      mayLack(unreadFolders, 'that was down when the ring was opened', 'that were down when the ring was opened')
+    ])
   ]
-  return problemsOf(texts, canRestart ? RESTART_ADVICE : undefined)
+  if (!canRestart) return problems
+  return problems.map(({ text, codes }) => ({ text, codes: [...codes, 'stopped-folders'], advice: RESTART_ADVICE }))
 }
 
 function unreadableNodes({ state, isAttached = false, unread = [] }: ExportFacts): (string | false)[] {
@@ -122,12 +125,14 @@ function unlistedMembers({ nodes, health }: LabState): number {
 function sizeProblems({ fileBytes, recordingBytes }: ExportSizes): Problem[] {
   if (fileBytes > MAX_SNAPSHOT_CHARS) {
     const text = `is too large for the lab to open: ${mebibytes(fileBytes)} (limit ${mebibytes(MAX_SNAPSHOT_CHARS)})`
-    return [{ text, advice: recordingBytes > 0 ? 'export a shorter span, or no recording' : undefined }]
+    return [
+      { text, codes: ['too-large'], advice: recordingBytes > 0 ? 'export a shorter span, or no recording' : undefined }
+    ]
   }
   if (recordingBytes <= MAX_OPENED_RECORDING_BYTES) return []
   const sizes = `${mebibytes(MAX_OPENED_RECORDING_BYTES)} of ${mebibytes(recordingBytes)}`
   const text = `will open without the end of its recording, because the lab reads only the first ${sizes}`
-  return [{ text, advice: 'export a shorter span' }]
+  return [{ text, codes: ['too-large'], advice: 'export a shorter span' }]
 }
 
 const mebibytes = (bytes: number): string => `${count(Math.ceil(bytes / 2 ** 20))} MiB`

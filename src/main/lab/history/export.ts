@@ -30,7 +30,7 @@ export async function exportSpan(
   if (format === 'snapshot') return exportSnapshot(lab, source, { fromMs, toMs, of })
   const bounds = { fromMs: Math.max(fromMs, info.fromMs), toMs: Math.min(toMs, info.toMs) }
   const blocks = (await recording.packed(bounds.fromMs, bounds.toMs)).map(packedParts)
-  return lab.tasks.run(`Export ${NAMES[format]}`, async (onProgress, stop) => {
+  return lab.tasks.runExport(`Export ${NAMES[format]}`, async (onProgress, stop) => {
     const parts: string[] = []
     const onPart = (part: WrittenPart): void => {
       parts.push(part.text)
@@ -57,7 +57,7 @@ async function exportSnapshot(
   const spans = hasKeys ? await source.keys.spans(fromMs, endMs) : []
   const blocks = await recording.packed(fromMs, endMs)
   const lines = [...spans.map((one) => () => keysLineOf(one)), ...blocks.map((one) => async () => [lineOf(one)])]
-  return lab.tasks.run('Export with the recording', async (onProgress, stop) => {
+  return lab.tasks.runExport('Export with the recording', async (onProgress, stop) => {
     const recorded: string[] = []
     let done = 0
     for await (const line of paced(lines)) {
@@ -70,9 +70,14 @@ async function exportSnapshot(
     const document = await completed(draft, { chars, bytes: packedBytesOf(chars) })
     const written: string[] = []
     for await (const part of paced(jsonParts(document))) written.push(part)
-    const { warning } = document
+    const { warning, warningCodes } = document
     const text = new LongText([...written, ...recorded, '\n'])
-    return { name: 'ring.json', mime: 'application/json', text, ...(warning === undefined ? {} : { warning }) }
+    return {
+      name: 'ring.json',
+      mime: 'application/json',
+      text,
+      ...(warning === undefined ? {} : { warning, warningCodes })
+    }
   })
 }
 

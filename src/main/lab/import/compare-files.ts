@@ -1,12 +1,11 @@
 /** Compares the rings and the recordings in two files, without a lab. */
 import { statSync } from 'node:fs'
-import { isLiveRecord } from '../../../shared/formats/snapshot'
+import { isLiveRecord, warningCodesOf } from '../../../shared/formats/snapshot'
 import { type Comparison, compareRecords } from '../../../shared/recording/compare'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
 import { readTextFile, whyUnread } from '../../util/regular-file'
 import { Recording } from '../../recorder/recording'
-import { hasUnknownKeys } from '../history/export-warning'
 import { type ComparedRing, compareRings, type RingChanges } from './compare-rings'
 import { read } from './read'
 
@@ -62,7 +61,7 @@ async function openSnapshot(path: string): Promise<Opened> {
   const text = await readTextFile(path, MAX_SNAPSHOT_CHARS, decodeSnapshot)
   const { snapshot, record, warning: damage } = await read('snapshot', { text })
   const { nodes, keys, settings, exportedAt, warning } = snapshot
-  const areKeysKnown = settings.program !== true && !hasUnknownKeys(warning ?? '')
+  const areKeysKnown = settings.program !== true && !warningCodesOf(snapshot).includes('unknown-keys')
   const atMs = Date.parse(exportedAt)
   return {
     nodes,

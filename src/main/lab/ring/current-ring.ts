@@ -8,6 +8,7 @@ import { withTimeout } from '../../chord/timers'
 import { LabFailure } from '../../host/protocol/failure'
 import type { HostRequest } from '../../host/protocol/operations'
 import type { LabModel } from '../state/model'
+import type { Problem } from '../../../shared/model/reasons'
 
 /** A refill that starts no node and stores no key for this long has stalled, and nothing waits for it. */
 const STALLED_MS = 10_000
@@ -48,7 +49,7 @@ export class CurrentRing {
     model.observe({ onHostBatch: () => this.#noteProgress() })
   }
 
-  /** Aborts when this ring ends. Its reason is a clause, such as "the ring was replaced". */
+  /** Aborts when this ring ends. Its reason is a `Problem` with a clause, such as "the ring was replaced". */
   get signal(): AbortSignal {
     return this.#life.signal
   }
@@ -71,14 +72,14 @@ export class CurrentRing {
   }
 
   /** Ends the ring's work. The caller stops its nodes. */
-  end(reason: string): void {
-    this.#life.abort(reason)
+  end(why: Problem): void {
+    this.#life.abort(why)
     this.#wake()
   }
 
   /** Begins the next ring. */
-  begin(reason: string): void {
-    this.end(reason)
+  begin(why: Problem): void {
+    this.end(why)
     this.attachment = undefined
     this.#life = new AbortController()
   }

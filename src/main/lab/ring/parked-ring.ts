@@ -3,7 +3,7 @@
  * disk stays untouched, and the lab holds what it had in memory.
  */
 import type { Id } from '../../../shared/ring/ids'
-import { type LabSettings, RING_ENDED } from '../../../shared/model/types'
+import type { LabSettings } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { ManifestNode } from '../../host/protocol/manifest-data'
@@ -25,7 +25,7 @@ const MAX_READS = 3
 
 /** Ends the work of the current ring, and cancels the host's tasks. The nodes still run. */
 function endRing({ ring, model, host }: LabContext, how: 'set aside' | 'replaced' | 'reset'): void {
-  ring.end(`${RING_ENDED}${how}`)
+  ring.end({ reason: `the ring was ${how}`, reasonCode: 'ring-ended' })
   // The host refuses to cancel an export, which outlives the ring.
   for (const { task, state } of model.tasks) if (state === 'running') host.callIfUp('cancel', { task }).catch(() => {})
 }

@@ -104,7 +104,7 @@ export async function fillRing(lab: LabContext, verb: 'restore' | 'put back', pl
       ids.length === 0 ? { nodes: [] } : await startNodes(lab, { count: ids.length, ids, machines: machinesOf(nodes) })
     if (entries.length > 0) {
       const title = `Restore ${plural(entries.length, 'key')}`
-      const options = { ifAbsent: true, isReturn: verb === 'put back' || undefined } as const
+      const options = { ifAbsent: true, kind: 'restore', isReturn: verb === 'put back' || undefined } as const
       checkDone(await startBulk(lab, title, null, { kind: 'entries', entries }, entries.length, options).ended)
     }
     if (hung.length > 0) await lab.faults.set({ faults: [{ kind: 'hang', nodes: hung }], title: 'hang' })

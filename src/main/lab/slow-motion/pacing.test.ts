@@ -84,7 +84,7 @@ const TABLE: Record<
     [10, TICK, '', { programCommands: 1, hasBulkWork: true }],
     [10, { type: 'client-call' }, 'x1'],
     [10, TICK, 'end', { hasScenario: true }],
-    [10, batch({ type: 'error', text: 'host ended: out of memory' }), 'end']
+    [10, batch({ type: 'error', text: 'host ended: out of memory', reasonCode: 'host-ended' }), 'end']
   ],
   'a step pauses at the next change': [
     [0, choose({ paused: true }), 'paused'],

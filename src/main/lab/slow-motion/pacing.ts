@@ -6,7 +6,6 @@ import isEqual from 'fast-deep-equal'
 import type { Accepted } from '../../../shared/api/contract'
 import type { FlightView, SlowView } from '../../../shared/model/schemas/slow-motion'
 import type { Batch } from '../../../shared/model/schemas/stream'
-import { HOST_ENDED } from '../../../shared/model/types'
 import type { KeyListing } from '../../../shared/narration/placement'
 import {
   type Brakes,
@@ -203,7 +202,7 @@ const braked = (clock: Clock, brake: Reading): Clock => ({
 })
 
 function preventsSlowMotion({ events, nodes }: Batch, facts: Facts): boolean {
-  const hasHostEnded = events.some((event) => event.type === 'error' && event.text.startsWith(HOST_ENDED))
+  const hasHostEnded = events.some((event) => event.type === 'error' && event.reasonCode === 'host-ended')
   return hasHostEnded || (nodes.length > 0 && slowMotionObstacle(facts.nodes) !== null)
 }
 

@@ -11,10 +11,7 @@ import { decode, encode } from '../wire/codec'
 import type { Credentials } from '../security/credentials'
 import { METHODS } from '../wire/messages'
 import { asIs } from '../wire/protos'
-import { errorOf } from '../wire/status'
-
-/** gRPC's errors for an address that has no listener or does not resolve. */
-const NO_LISTENER = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolution/
+import { errorOfStatus } from '../wire/grpc-status'
 
 /** Calls resolve with the reply or reject with ChordError. Unlike a peer, a client needs only an address. */
 export class RingClient {
@@ -85,10 +82,18 @@ export class RingClient {
   }
 
   #failure(error: ServiceError): ChordError {
-    const { code, message } = errorOf(error.code, error.details)
-    if (NO_LISTENER.test(message)) return new ChordError(code, `no node answers at: ${this.address}`)
-    // Only a reply has headers. An "unavailable" that the node itself sent refers to other nodes.
-    const isUnreached = code === 'unavailable' && error.metadata.get('content-type').length === 0
-    return new ChordError(code, isUnreached ? `node unreachable: ${this.address}: ${message}` : message)
+    const failure = errorOfStatus(error)
+    const { code, message, reasonCode } = failure
+    switch (reasonCode) {
+      case 'connection-refused':
+      case 'no-listener':
+        return new ChordError(code, `no node answers at: ${this.address}`, { reasonCode: 'no-listener' })
+      case 'certificate':
+      case 'no-connection':
+      case 'connection-broke':
+        return new ChordError(code, `node unreachable: ${this.address}: ${message}`, { reasonCode })
+      default:
+        return failure
+    }
   }
 }

@@ -3,11 +3,10 @@ import type { Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
 import { clientTo } from './channel'
 import type { Credentials } from '../security/credentials'
-import { isExpiry } from '../security/ring-token'
 import type { Answer__Output } from '../generated/toruslab/Answer'
 import type { Told__Output } from '../generated/toruslab/Told'
 import { observerDefinition } from '../server/observer-service'
-import { errorOf } from '../wire/status'
+import { errorOfStatus } from '../wire/grpc-status'
 
 export interface ObserverListener {
   onMessage(message: Told__Output): void
@@ -45,7 +44,9 @@ export class ObserverClient {
     }
     stream.on('data', message)
     stream.on('error', (cause: ServiceError) => end(this.#failure(cause)))
-    stream.on('end', () => end(new ChordError('unavailable', `stream ended: ${this.address}`)))
+    stream.on('end', () =>
+      end(new ChordError('unavailable', `stream ended: ${this.address}`, { reasonCode: 'stream-ended' }))
+    )
     return () => {
       isOver = true
       stream.cancel()
@@ -74,9 +75,9 @@ export class ObserverClient {
     this.#client.close()
   }
 
-  #failure({ code, details }: ServiceError): ChordError {
-    const { code: ours, message } = errorOf(code, details)
-    if (isExpiry(message)) this.#onExpired(message)
-    return new ChordError(ours, `${message}: ${this.address}`)
+  #failure(error: ServiceError): ChordError {
+    const { code, message, reasonCode } = errorOfStatus(error)
+    if (reasonCode === 'token-expired') this.#onExpired(message)
+    return new ChordError(code, `${message}: ${this.address}`, { reasonCode })
   }
 }

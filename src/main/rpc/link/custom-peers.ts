@@ -14,8 +14,9 @@ import type { Credentials } from '../security/credentials'
 import { METHODS } from '../wire/messages'
 import { ForeignReplicas } from './foreign-replicas'
 import { asIs } from '../wire/protos'
-import { errorOf } from '../wire/status'
 import { traceMetadata } from '../wire/trace-metadata'
+import { errorOfStatus } from '../wire/grpc-status'
+import type { StatusObject } from '@grpc/grpc-js'
 
 /** The timeout of the ping that identifies a node. */
 const MEET_MS = 2000
@@ -252,7 +253,7 @@ export class CustomPeers {
         { deadline },
         (error, answer) => {
           if (error === null && answer !== undefined) resolve(answer)
-          else reject(failure(error?.code ?? status.INTERNAL, error?.details ?? 'no answer', method, node))
+          else reject(error === null ? new ChordError('internal', 'no answer') : failure(error, method, node))
         }
       )
     })
@@ -274,9 +275,10 @@ function identifiesNode(method: Method): boolean {
   return method === 'ping' || method === 'neighbours'
 }
 
-function failure(code: status, details: string, method: Method, { address }: NodeRef): ChordError {
+function failure(error: StatusObject, method: Method, { address }: NodeRef): ChordError {
+  const { code, details } = error
   if (code === status.UNIMPLEMENTED) return new Unimplemented(`method unknown to ${address}: ${method} (${details})`)
   // This end did not cancel, so the peer aborted the call.
   if (code === status.CANCELLED) return new ChordError('unavailable', `call lost: ${method} at ${address}`)
-  return errorOf(code, details)
+  return errorOfStatus(error)
 }

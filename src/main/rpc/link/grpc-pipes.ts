@@ -8,11 +8,9 @@ import { sharedClientTo } from '../client/channel'
 import { isLoopback } from '../security/address'
 import type { Named } from '../security/ring-tls'
 import { asIs, LINK_PATH } from '../wire/protos'
-import { statusObject } from '../wire/status'
+import { isUnconnected, statusObject } from '../wire/status'
 import type { AcceptedPipe, DialListener, DialOptions, Pipe } from './network'
-
-/** The prefix of grpc-js's error for a failed connection attempt. */
-const NO_CONNECTION = 'No connection established'
+import { grpcStatus, reasonCodeIn } from '../wire/grpc-status'
 
 /**
  * grpc-js hides a client's socket, so a call of this method, which no server has, stands in for an HTTP/2 ping. The call
@@ -53,10 +51,11 @@ export function dialStream(address: string, listener: DialListener, { credential
   stream.on('data', listener.message)
   // A status event follows every error. Without a listener, the error would crash the process.
   stream.on('error', () => undefined)
-  stream.on('status', ({ code, details }: StatusObject) => {
+  stream.on('status', (end: StatusObject) => {
+    const { code, details } = end
     unread.end()
     ping?.cancel()
-    listener.closed({ code, details, isUnsent: details.startsWith(NO_CONNECTION) })
+    listener.closed({ code, details, reasonCode: reasonCodeIn(end), isUnsent: isUnconnected(details) })
     release()
   })
   return {
@@ -99,7 +98,7 @@ export function acceptedStream(
     hasProgressed: () => bytesRead !== (bytesRead = connection?.socket.bytesRead),
     write: writerTo(stream, () => onDrained?.()),
     end: () => stream.end(),
-    abort: (error) => stream.emit('error', statusObject(error)),
+    abort: (error) => stream.emit('error', grpcStatus(statusObject(error))),
     listen: ({ message, drained, finished, closed }) => {
       stream.on('data', message)
       onDrained = drained

@@ -22,5 +22,9 @@ export function errorOfEnd(link: Link, end: PipeEnd): ChordError {
   if (!link.open && end.isUnsent) return new Unsent(`link to ${link.peer?.address}: ${message}`)
   // A node that rejects our credentials is still alive.
   const isAnother = end.code === status.FAILED_PRECONDITION && !link.open
-  return new ChordError(isAnother ? 'off-ring' : 'unavailable', `link to ${link.peer?.address} ended: ${message}`)
+  // The error may reach this node's own caller, who would take any other reason code for this node's.
+  const reasonCode = end.reasonCode === 'other-release' ? end.reasonCode : undefined
+  return new ChordError(isAnother ? 'off-ring' : 'unavailable', `link to ${link.peer?.address} ended: ${message}`, {
+    reasonCode
+  })
 }

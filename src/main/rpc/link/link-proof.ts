@@ -37,7 +37,7 @@ export function confirmDialer(
 }
 
 /** A peer's answer to a hello: its ring's identity (empty if it has none) and seed, or why it rejects the caller. */
-export type Greeting = Pick<Hello, 'ring' | 'seed'> | { readonly objection: string }
+export type Greeting = Pick<Hello, 'ring' | 'seed'> | { readonly objection: ChordError }
 
 /**
  * Finds out how `peer` would answer a link from the caller. Null if it does not answer or has no links. Leaves no state
@@ -54,8 +54,8 @@ export async function greetingOf(
     checkRelease(caller.self, hello, false)
     return { ring: hello.ring, seed: hello.seed }
   } catch (cause) {
-    const { code, message } = ChordError.from(cause)
-    return code === 'invalid' || code === 'refused' ? { objection: message } : null
+    const error = ChordError.from(cause)
+    return error.code === 'invalid' || error.code === 'refused' ? { objection: error } : null
   }
 }
 
@@ -102,9 +102,9 @@ function greet(
   })
 }
 
-function errorWithoutHello(peer: NodeRef, { code, details }: PipeEnd): ChordError {
+function errorWithoutHello(peer: NodeRef, { code, details, reasonCode }: PipeEnd): ChordError {
   if (code === status.OK) return new ChordError('unavailable', 'link ended without a hello')
   // A foreign node, which accepts only unary calls.
   if (code === status.UNIMPLEMENTED) return new ChordError('unavailable', `peer has no links: ${peer.address}`)
-  return errorOf(code, details)
+  return errorOf(code, details, reasonCode)
 }

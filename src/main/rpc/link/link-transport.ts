@@ -14,7 +14,7 @@ import type { LinkOwner } from './link'
 import { errorOfEnd, lost } from './link-ends'
 import { confirmDialer } from './link-proof'
 import { ReplacedPeers } from './replaced-peers'
-import { isAboutRings, type OtherRing, RingIdentity } from './ring-identity'
+import { type OtherRing, RingIdentity } from './ring-identity'
 import { guarded, type OnError, rethrow } from '../../util/guarded'
 import { ForeignPeerKinds, NoLinks } from './foreign-peers'
 import { VersionMismatch } from './version-check'
@@ -346,7 +346,7 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
       message: guarded((message) => link.receive(message), abort),
       drained: guarded(() => link.drained(), abort),
       closed: guarded((end) => {
-        if (isAboutRings(end.details)) this.onOtherRing({ isDialled: true, peer: to })
+        if (end.reasonCode === 'other-ring') this.onOtherRing({ isDialled: true, peer: to })
         this.#ended(link, errorOfEnd(link, end))
       }, abort),
       stalled: () => abort(new ChordError('unavailable', `peer does not read: ${to.address}`))

@@ -2,7 +2,7 @@
 import type { IdSpace } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
 import { MAX_CALLS_PER_LINK } from '../../../shared/ring/limits'
-import { ChordError } from '../../chord/errors'
+import { ChordError, startingError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import type { CallTrace, Served } from '../../chord/tracing'
@@ -258,7 +258,7 @@ export class Link {
     if (this.ended) return
     if (head.kind === KIND.reply) this.#onReply(head)
     else if (head.kind === KIND.request) this.#onRequest(head)
-    else if (head.kind === KIND.error) this.#calls.take(head)?.reject(errorOf(head.code, head.message))
+    else if (head.kind === KIND.error) this.#calls.take(head)?.reject(errorOf(head.code, head.message, head.reasonCode))
     else if (head.kind === KIND.cancel) this.#serving.delete(head.id)
     else if (head.kind === KIND.hello) this.#onHello(head)
     else if (head.kind === KIND.goodbye) this.#gotGoodbye = true
@@ -333,8 +333,7 @@ export class Link {
         new ChordError('unavailable', `too many requests at once: ${this.#serving.size + 1}`)
       )
     const { handler } = this.#owner
-    if (handler === null)
-      return this.#answerError(id, new ChordError('unavailable', `node is starting: ${this.#owner.self.id}`))
+    if (handler === null) return this.#answerError(id, startingError(this.#owner.self.id))
     const arrivedMs = this.lastUsedMs
     const isTimed = trace !== undefined
     const serving: Serving = { id, spec, isTimed, arrivedMs, startedMs: isTimed ? this.#owner.now() : arrivedMs }
@@ -398,10 +397,10 @@ export class Link {
   }
 
   #answerError(id: number, cause: unknown, served?: Served): void {
-    const { code, details } = statusObject(cause)
+    const { code, details, reasonCode } = statusObject(cause)
     // A peer that keeps asking without reading gets no more replies, so its calls time out.
     if (this.#buffer.admitsError()) {
-      this.#writer.error(id, code, details, served)
+      this.#writer.error(id, code, details, served, reasonCode)
       this.#wrote()
     }
     if (!(cause instanceof ChordError)) this.#owner.onError(cause)

@@ -11,6 +11,7 @@ import type { Refused } from '../server/admission'
 import type { TorusMethods } from '../server/torus-service'
 import type { OnError } from '../../util/guarded'
 import type { Flushable } from './flush-soon'
+import type { Coded } from '../../../shared/model/reasons'
 
 /** The maximum size of a message, in either direction. */
 export const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
@@ -28,7 +29,7 @@ export interface Pipe {
 }
 
 /** Why a pipe closed, as a gRPC status. */
-export interface PipeEnd {
+export interface PipeEnd extends Coded {
   readonly code: number
   readonly details: string
   /** No connection was established, so the peer has received nothing. */

@@ -1,5 +1,5 @@
 /** A network in memory, for a browser tab and for virtual time. Its addresses look like loopback addresses. */
-import { ChordError } from '../../chord/errors'
+import { ChordError, startingError } from '../../chord/errors'
 import type { Clock, Handler } from '../../chord/ports'
 import { rethrow } from '../../util/guarded'
 import type { Timers } from '../../util/timers'
@@ -18,6 +18,7 @@ import {
   type PipeEnd,
   type ProbeResult
 } from './network'
+import { nodeReasonCode } from '../../../shared/model/reasons'
 
 /** Ports are assigned in sequence, so that ids, which are hashes of addresses, are the same in every run. */
 const FIRST_PORT = 50_001
@@ -45,7 +46,8 @@ export class PipeNetwork implements Network {
   async listen({ port: wanted, host = '127.0.0.1' }: ListenOptions): Promise<NodeServer> {
     const port = wanted === 0 ? this.#freePort(host) : wanted
     const address = `${host}:${port}`
-    if (this.#servers.has(address)) throw new ChordError('refused', `port in use: ${port}`)
+    if (this.#servers.has(address))
+      throw new ChordError('refused', `port in use: ${port}`, { reasonCode: 'port-in-use' })
     const server = new PipeServer(address, port, () => this.#servers.delete(address))
     this.#servers.set(address, server)
     return server
@@ -134,7 +136,7 @@ class PipeServer implements NodeServer {
     this.connections.add(connection)
     if (this.#held !== null) this.#held.push(connection)
     else if (this.#links !== null) this.#links.accept(connection.accepted)
-    else connection.accepted.abort(new ChordError('unavailable', `node is starting: ${this.address}`))
+    else connection.accepted.abort(startingError(this.address))
   }
 
   crash(): void {
@@ -186,8 +188,8 @@ class Connection {
     },
     end: () => this.drop(endOf(status.OK, '')),
     abort: (error) => {
-      const { code, details } = statusObject(error)
-      this.drop(endOf(code, details))
+      const { code, details, reasonCode } = statusObject(error)
+      this.drop({ ...endOf(code, details), reasonCode: nodeReasonCode(reasonCode) })
     },
     listen: (listener) => {
       this.#acceptor = listener

@@ -55,18 +55,15 @@ export class RingIdentity {
   }
 }
 
-const PREFIX = 'nodes of two rings: '
-
-/** Whether a message reports another ring. The peer's report arrives only as text. */
-export function isAboutRings(message: string): boolean {
-  return message.startsWith(PREFIX)
-}
-
 /** The peer of a link is on another ring. */
 export class RingMismatch extends ChordError {
   constructor(self: NodeRef, peer: NodeRef, isDialled: boolean) {
     // The listener answers `refused`, which the dialler takes as proof that its peer is gone (link-ends.ts).
-    super(isDialled ? 'off-ring' : 'refused', `${PREFIX}${peer.address} is not on the ring of ${self.address}`)
+    super(
+      isDialled ? 'off-ring' : 'refused',
+      `nodes of two rings: ${peer.address} is not on the ring of ${self.address}`,
+      { reasonCode: 'other-ring' }
+    )
     this.name = 'RingMismatch'
   }
 }

@@ -1,16 +1,10 @@
 /** Checks that both ends of a link have the same protocol version: RPCs between nodes may change with a release. */
 import type { NodeRef } from '../../../shared/model/types'
-import { TWO_RELEASES } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
 /** The last release that changed the RPCs between nodes incompatibly (docs/internals/releasing.md). */
 export const PROTOCOL_VERSION = '0.10.0'
-
-/** Whether a message reports a version mismatch. The peer's report arrives only as text. */
-export function isAboutReleases(message: string): boolean {
-  return message.startsWith(TWO_RELEASES)
-}
 
 /** The peer of a link has a different protocol version. */
 export class VersionMismatch extends ChordError {
@@ -19,9 +13,10 @@ export class VersionMismatch extends ChordError {
 
   constructor(self: NodeRef, { node, release }: Hello, isDialled: boolean) {
     const versions = `${node.address} has protocol version "${release}", ${self.address} has "${PROTOCOL_VERSION}"`
-    const message = `${TWO_RELEASES}${versions}: stop all nodes of the ring, and start them with one release`
+    // Nodes of 0.9.0 and earlier recognize this error by its first words.
+    const message = `nodes of two releases: ${versions}: stop all nodes of the ring, and start them with one release`
     // The dialler treats the peer as off the ring. The listener refuses the link.
-    super(isDialled ? 'off-ring' : 'refused', message)
+    super(isDialled ? 'off-ring' : 'refused', message, { reasonCode: 'other-release' })
     this.name = 'VersionMismatch'
     this.address = node.address
   }

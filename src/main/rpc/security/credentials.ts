@@ -3,9 +3,10 @@ import { ChannelCredentials, InterceptingCall, type Interceptor, type Metadata, 
 import { isSameToken, mintToken, readToken, ringName, ringOf, type TokenRead } from './ring-token'
 import type { Named, RingTls } from './ring-tls'
 import { isOpen, mayCall, type Role } from './roles'
+import type { Coded } from '../../../shared/model/reasons'
 
 /** Why a call was refused. */
-export interface AuthRefusal {
+export interface AuthRefusal extends Coded {
   readonly code: status
   /** A message for the caller and the log that names the offending value. */
   readonly details: string
@@ -113,16 +114,21 @@ export class Credentials {
     if (this.#verifier === null) return null
     const token = tokenIn(metadata)
     if (token === null)
-      return { code: status.UNAUTHENTICATED, details: `token is missing: ring ${this.#verifier.ring}` }
+      return {
+        code: status.UNAUTHENTICATED,
+        details: `token is missing: ring ${this.#verifier.ring}`,
+        reasonCode: 'credentials'
+      }
     const read = this.#verifier.read(token)
-    if ('refused' in read) return { code: status.UNAUTHENTICATED, details: read.refused }
+    if ('refused' in read)
+      return { code: status.UNAUTHENTICATED, details: read.refused, reasonCode: read.reasonCode ?? 'credentials' }
     if (mayCall(read.role, path)) return null
     return notFor(read.role, path)
   }
 }
 
 function notFor(role: Role, path: string): AuthRefusal {
-  return { code: status.PERMISSION_DENIED, details: `role may not call ${path}: ${role}` }
+  return { code: status.PERMISSION_DENIED, details: `role may not call ${path}: ${role}`, reasonCode: 'credentials' }
 }
 
 function tokenIn(metadata: Metadata): string | null {

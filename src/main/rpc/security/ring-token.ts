@@ -6,7 +6,7 @@ import { ROLES, type Role } from './roles'
 const MARK = 'torus'
 
 /** The role in a token, or why the token is refused. */
-export type TokenRead = { readonly role: Role } | { readonly refused: string }
+export type TokenRead = { readonly role: Role } | { readonly refused: string; readonly reasonCode?: 'token-expired' }
 
 /** Derives a name that identifies the ring in messages and reveals nothing about the secret. */
 export function ringName(secret: string): string {
@@ -30,13 +30,11 @@ export function readToken(secret: string, name: string, token: string, nowMs: nu
   const mac = sign(secret, token.slice(0, end))
   if (shownMac.length !== mac.length || !timingSafeEqual(shownMac, mac)) return { refused: 'token is forged' }
   const untilMs = Number(expires) * 1000
-  if (untilMs !== 0 && untilMs <= nowMs) return { refused: `token expired: ${new Date(untilMs).toISOString()}` }
+  if (untilMs !== 0 && untilMs <= nowMs)
+    return { refused: `token expired: ${new Date(untilMs).toISOString()}`, reasonCode: 'token-expired' }
   const known = ROLES.find((one) => one === role)
   return known === undefined ? { refused: `token has an unknown role: ${shown(role)}` } : { role: known }
 }
-
-/** Whether a refusal says that a token of the node's own ring has expired. */
-export const isExpiry = (refusal: string): boolean => refusal.startsWith('token expired: ')
 
 /** The name of the ring that a token belongs to. */
 export function ringOf(token: string): string {

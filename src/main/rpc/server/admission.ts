@@ -6,6 +6,7 @@ import { Credentials, type AuthRefusal } from '../security/credentials'
 import { LINK_PATH, OBSERVER_PATHS } from '../wire/protos'
 import type { Named } from '../security/ring-tls'
 import { endWhenHalf, endWhenUnread } from './stalled-calls'
+import { grpcStatus } from '../wire/grpc-status'
 
 type Call = Parameters<ServerInterceptor>[1]
 
@@ -104,8 +105,8 @@ export class Admission {
         if (path.startsWith(OBSERVER_PATHS) && this.#hasObservers()) return pass(metadata)
         const refusal = this.#credentials.refusal(path, metadata, this.#named(call.getPeer()))
         if (refusal === null) return pass(metadata)
-        call.sendStatus(refusal)
-        this.#onRefused({ ...refusal, path, peer: call.getPeer() })
+        call.sendStatus(grpcStatus(refusal))
+        this.#onRefused({ code: refusal.code, details: refusal.details, path, peer: call.getPeer() })
       }
     }
   }

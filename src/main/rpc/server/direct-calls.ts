@@ -29,6 +29,7 @@ export interface UnaryCall {
 interface Failure {
   readonly code: number
   readonly details: string
+  readonly metadata?: Metadata
 }
 
 /** A handler that grpc-js can call too. It must not throw. */
@@ -243,10 +244,11 @@ class DirectCall implements UnaryCall {
     stream.end(message)
   }
 
-  #fail({ code, details }: Failure): void {
+  #fail({ code, details, metadata }: Failure): void {
     if (this.cancelled) return
     this.#isAnswered = true
     this.#chunks = []
-    this.#stream.respond({ ...HEADERS, 'grpc-status': code, 'grpc-message': encodeURI(details) }, { endStream: true })
+    const trailers = { ...metadata?.toHttp2Headers(), 'grpc-status': code, 'grpc-message': encodeURI(details) }
+    this.#stream.respond({ ...HEADERS, ...trailers }, { endStream: true })
   }
 }

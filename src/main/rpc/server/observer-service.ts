@@ -11,6 +11,8 @@ import type { Told } from '../generated/toruslab/Told'
 import { protos } from '../wire/protos'
 import type { Named } from '../security/ring-tls'
 import type { Role } from '../security/roles'
+import { grpcStatus } from '../wire/grpc-status'
+import type { ReasonCode } from '../../../shared/model/reasons'
 
 /** How often the token of an open stream is checked again. Tokens expire on whole seconds. */
 const RECHECK_MS = 1000
@@ -49,9 +51,9 @@ export function observerImplementation(
     const found = watched()
     if (found === null) throw new Refused(status.PERMISSION_DENIED, 'node was started without a secret for observers')
     const refusal = found.credentials.refusal(call.getPath(), call.metadata)
-    if (refusal !== null) throw new Refused(refusal.code, refusal.details)
+    if (refusal !== null) throw new Refused(refusal.code, refusal.details, refusal.reasonCode)
     const roles = [found.credentials.roleOf(call.metadata), named(call.getPeer())?.role].filter((role) => role != null)
-    if (roles.length === 0) throw new Refused(status.UNAUTHENTICATED, 'token is missing')
+    if (roles.length === 0) throw new Refused(status.UNAUTHENTICATED, 'token is missing', 'credentials')
     return { watched: found, roles }
   }
   const handlers: ObserverHandlers = {
@@ -114,14 +116,16 @@ interface Caller {
 
 class Refused extends Error {
   readonly code: status
+  readonly reasonCode: ReasonCode | undefined
 
-  constructor(code: status, message: string) {
+  constructor(code: status, message: string, reasonCode?: ReasonCode) {
     super(message)
     this.code = code
+    this.reasonCode = reasonCode
   }
 }
 
 function refusal(cause: unknown): Partial<ServerErrorResponse> {
-  const code = cause instanceof Refused ? cause.code : status.INTERNAL
-  return { code, details: ChordError.from(cause).message }
+  const { code, reasonCode } = cause instanceof Refused ? cause : { code: status.INTERNAL, reasonCode: undefined }
+  return grpcStatus({ code, details: ChordError.from(cause).message, reasonCode })
 }

@@ -336,3 +336,27 @@ test('error codes map to gRPC statuses and back, and other statuses map to a cod
   expect(errorOf(status.NOT_FOUND, 'x').code).toBe('refused')
   expect(errorOf(status.UNKNOWN, 'x').code).toBe('internal')
 })
+
+describe.each([
+  ['a unary call', (client: RingClient) => client.neighbours()],
+  ['a direct call', (client: RingClient) => client.get('apple')]
+])('the reason code of %s', (_, call) => {
+  const failureOf = async (error: ChordError): Promise<unknown> => {
+    const node = await started({ handle: () => Promise.reject(error) })
+    return call(clientOf(node.ref.address)).catch((cause: unknown) => cause)
+  }
+
+  test('reaches the client, whatever the message says', async () => {
+    const error = new ChordError('off-ring', 'reworded', { reasonCode: 'restarting' })
+    expect(await failureOf(error)).toMatchObject({ message: 'reworded', reasonCode: 'restarting' })
+  })
+
+  test.each(['ring is restarting', 'no range for the key: resolution'])('is not taken from %j', async (message) => {
+    expect(await failureOf(new ChordError('unavailable', message))).toMatchObject({ message, reasonCode: undefined })
+  })
+
+  test("is not that of the node's own connection to a peer", async () => {
+    const error = new ChordError('unavailable', 'connect ECONNREFUSED', { reasonCode: 'connection-refused' })
+    expect(await failureOf(error)).toMatchObject({ message: error.message, reasonCode: undefined })
+  })
+})

@@ -4,7 +4,7 @@ import type { ServerDuplexStream, UntypedServiceImplementation } from '@grpc/grp
 import { HealthImplementation } from 'grpc-health-check'
 import type { Socket } from 'node:net'
 import type { IdSpace } from '../../../shared/ring/ids'
-import { ChordError } from '../../chord/errors'
+import { ChordError, startingError } from '../../chord/errors'
 import type { Method } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import { MAX_STREAMS_PER_CONNECTION } from '../../../shared/ring/limits'
@@ -27,6 +27,7 @@ import { rawTorusService, torusImplementation, type TorusMethods } from './torus
 import type { MethodSpec } from '../wire/method-spec'
 import { acceptedStream } from '../link/grpc-pipes'
 import { type LinkAcceptor, type ListenOptions, MAX_MESSAGE_BYTES, type NodeServer } from '../link/network'
+import { grpcStatus } from '../wire/grpc-status'
 
 const LOOPBACK = '127.0.0.1'
 /** A connection is closed after this long without a call. */
@@ -96,7 +97,9 @@ export class RingServer implements NodeServer {
     const connections = await Connections.listen(host, port, timeouts, certify).catch((cause: unknown) => {
       // Pass on errors that are not system errors, such as a failure to obtain a certificate.
       if (!(cause instanceof Error && 'syscall' in cause)) throw cause
-      throw new ChordError('refused', whyNotBound(cause as NodeJS.ErrnoException, host, port))
+      const error = cause as NodeJS.ErrnoException
+      const reasonCode = error.code === 'EADDRINUSE' ? 'port-in-use' : undefined
+      throw new ChordError('refused', whyNotBound(error, host, port), { reasonCode })
     })
     if (host !== LOOPBACK) allowNetworkOf(host)
     const server = new RingServer(connections, options)
@@ -246,7 +249,7 @@ export class RingServer implements NodeServer {
       const reply = await this.#serving().handle(spec.name, request, timeLeftMs(call), traceOf(call.metadata))
       if (!this.#crashed) callback(null, encode(this.#space, spec.response, reply))
     } catch (cause) {
-      if (!this.#crashed) callback(statusObject(cause))
+      if (!this.#crashed) callback(grpcStatus(statusObject(cause)))
       if (!(cause instanceof ChordError)) throw cause
     }
   }
@@ -263,17 +266,13 @@ export class RingServer implements NodeServer {
   }
 
   #link(stream: ServerDuplexStream<Buffer, Buffer>): void {
-    if (this.#links === null) stream.emit('error', statusObject(this.#starting()))
+    if (this.#links === null) stream.emit('error', grpcStatus(statusObject(startingError(this.address))))
     else this.#links.accept(acceptedStream(stream, this.#connections.of(stream.getPeer())))
   }
 
   #serving(): Handler {
-    if (this.#handler === null) throw this.#starting()
+    if (this.#handler === null) throw startingError(this.address)
     return this.#handler
-  }
-
-  #starting(): ChordError {
-    return new ChordError('unavailable', `node is starting: ${this.address}`)
   }
 }
 

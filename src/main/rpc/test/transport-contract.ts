@@ -113,6 +113,13 @@ export function transportContract(name: string, makePair: MakePair): void {
         await expect(send('nudge', {})).rejects.toMatchObject({ code, message: 'reason: 43' })
       })
 
+      test('fails with the reason code of the handler, whatever its message says', async () => {
+        b.answer = () => Promise.reject(new ChordError('invalid', 'reworded', { reasonCode: 'clock-ahead' }))
+        await expect(send('nudge', {})).rejects.toMatchObject({ message: 'reworded', reasonCode: 'clock-ahead' })
+        b.answer = () => Promise.reject(new ChordError('off-ring', 'ring is restarting'))
+        await expect(send('nudge', {})).rejects.toMatchObject({ code: 'off-ring', reasonCode: undefined })
+      })
+
       test('fails with internal for any other error', async () => {
         b.answer = () => {
           throw new TypeError('oops')

@@ -12,6 +12,7 @@ import { PROTOCOL_VERSION } from '../link/version-check'
 import { LENGTH, MAX_TEXT_BYTES, VARINT, WireReader, WireWriter } from './protobuf'
 import type { IdWidth } from './protobuf'
 import type { MethodSpec } from './method-spec'
+import { nodeReasonCode, type ReasonCode } from '../../../shared/model/reasons'
 
 /** `Frame.Kind` of proto/ring.proto. */
 export const KIND = { hello: 1, request: 2, reply: 3, error: 4, cancel: 5, goodbye: 6 } as const
@@ -28,6 +29,7 @@ const MESSAGE_TAG = tagOf(7, LENGTH)
 const HELLO_TAG = tagOf(8, LENGTH)
 const TRACE_TAG = tagOf(9, LENGTH)
 const SERVED_TAG = tagOf(10, LENGTH)
+const REASON_TAG = tagOf(11, LENGTH)
 
 /** Collects frames into one `Frames` message. A frame that fails to encode is rolled back. */
 export class FrameWriter {
@@ -90,13 +92,17 @@ export class FrameWriter {
     }
   }
 
-  error(id: number, code: number, message: string, served?: Served): void {
+  error(id: number, code: number, message: string, served?: Served, reasonCode?: ReasonCode): void {
     const frame = this.#begin(KIND.error, id)
     if (served !== undefined) this.#served(served)
     this.#wire.uint32(CODE_TAG)
     this.#wire.uint32(code)
     this.#wire.uint32(MESSAGE_TAG)
     this.#wire.text(clip(message))
+    if (reasonCode !== undefined) {
+      this.#wire.uint32(REASON_TAG)
+      this.#wire.text(reasonCode)
+    }
     this.#wire.end(frame)
   }
 
@@ -165,6 +171,7 @@ export interface FrameHead {
   timeLeftMs: number
   code: number
   message: string
+  reasonCode: ReasonCode | undefined
   hello: Hello | null
   /** The trace context of a request, and the callee's timings in a reply. */
   trace: Incoming | undefined
@@ -224,6 +231,7 @@ export class FrameReader {
         head.bodyEnd = wire.position += size
       } else if (tag === CODE_TAG) head.code = wire.uint32()
       else if (tag === MESSAGE_TAG) head.message = wire.text()
+      else if (tag === REASON_TAG) head.reasonCode = nodeReasonCode(wire.text())
       else if (tag === HELLO_TAG) {
         const size = wire.size()
         head.hello = helloMessage.read(wire, wire.position + size)
@@ -247,6 +255,7 @@ function blankHead(): FrameHead {
     timeLeftMs: Infinity,
     code: 0,
     message: '',
+    reasonCode: undefined,
     hello: null,
     trace: undefined,
     served: undefined,
@@ -263,6 +272,7 @@ function resetHead(head: FrameHead, position: number): void {
   head.timeLeftMs = Infinity
   head.code = 0
   head.message = ''
+  head.reasonCode = undefined
   head.hello = null
   head.trace = undefined
   head.served = undefined

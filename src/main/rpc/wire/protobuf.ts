@@ -5,7 +5,7 @@
  */
 import type { Id, IdSpace } from '../../../shared/ring/ids'
 import { MAX_ID_BYTES } from '../../../shared/ring/limits'
-import { ChordError } from '../../chord/errors'
+import { ChordError, IdWidthError } from '../../chord/errors'
 import { isUtf8 } from '../../util/bytes'
 
 export const VARINT = 0
@@ -240,11 +240,11 @@ export class WireReader {
     const size = this.size()
     if (size === 0) return ''
     const { bytes, digits, topBits } = this.#width
-    if (size !== bytes) throw new ChordError('invalid', `id is not ${bytes} bytes: ${size}`)
+    if (size !== bytes) throw new IdWidthError(`id is not ${bytes} bytes: ${size}`, size)
     const at = this.position
     const hex = this.#buffer.toString('hex', at, at + size)
     this.position = at + size
-    if (topBits < 8 && this.#buffer[at]! >> topBits !== 0) throw new ChordError('invalid', `id does not fit: ${hex}`)
+    if (topBits < 8 && this.#buffer[at]! >> topBits !== 0) throw new IdWidthError(`id does not fit: ${hex}`, size)
     return hex.length === digits ? hex : hex.slice(1)
   }
 

@@ -1,6 +1,7 @@
 /** Maps between the error codes of the protocol core and gRPC status codes. */
 import { ChordError } from '../../chord/errors'
 import type { ChordErrorCode } from '../../chord/errors'
+import { type Coded, type ReasonCode, reasonCodeOf } from '../../../shared/model/reasons'
 
 /** The status codes of gRPC. Frames carry them on every network, also where gRPC is not loaded. */
 export const status = {
@@ -39,7 +40,6 @@ const STATUS_OF: Record<ChordErrorCode, Status> = {
 /** Statuses that the core never produces. They come from gRPC itself, foreign nodes, or authentication. */
 const FOREIGN: Partial<Record<Status, ChordErrorCode>> = {
   [status.OUT_OF_RANGE]: 'invalid',
-  [status.UNIMPLEMENTED]: 'invalid',
   [status.NOT_FOUND]: 'refused',
   [status.ALREADY_EXISTS]: 'refused',
   [status.PERMISSION_DENIED]: 'refused',
@@ -77,20 +77,43 @@ export function readableDetails(details: string): string {
 }
 
 /** gRPC's error for an oversized message, which has the same status as a node's full disk. */
-export const TOO_LARGE = /larger than/
+const TOO_LARGE = /larger than/
 
-/** Converts a gRPC status to a ChordError. */
-export function errorOf(code: number, details: string): ChordError {
-  if (code === status.RESOURCE_EXHAUSTED && TOO_LARGE.test(details))
-    return new ChordError('invalid', readableDetails(details))
-  return new ChordError(CODE_OF.get(code) ?? 'internal', readableDetails(details))
+/** gRPC's errors for an address that does not resolve or cannot be reached. */
+const NO_LISTENER = /ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|resolution/
+
+/** Whether the gRPC client's error says that it has sent nothing. */
+export const isUnconnected = (details: string): boolean => details.startsWith('No connection established')
+
+/** Decodes the gRPC client's error for a call that no server has answered. */
+export function connectionFailure(details: string): ReasonCode {
+  const readable = readableDetails(details)
+  if (readable.includes('ECONNREFUSED')) return 'connection-refused'
+  if (NO_LISTENER.test(readable)) return 'no-listener'
+  if (!isUnconnected(details)) return 'connection-broke'
+  return readable.includes('certificate') ? 'certificate' : 'no-connection'
 }
 
-/** Converts a thrown value to the status that a gRPC handler returns. */
-export function statusObject(cause: unknown): { code: Status; details: string } {
+/** Converts a gRPC status to a ChordError. */
+export function errorOf(code: number, details: string, reasonCode?: ReasonCode): ChordError {
+  const message = readableDetails(details)
+  if (code === status.RESOURCE_EXHAUSTED && TOO_LARGE.test(details))
+    return new ChordError('invalid', message, { reasonCode: 'too-large' })
+  if (code === status.UNIMPLEMENTED) return new ChordError('invalid', message, { reasonCode: 'unimplemented' })
+  return new ChordError(CODE_OF.get(code) ?? 'internal', message, { reasonCode })
+}
+
+/** How a node ends a call or a link that has failed. */
+export interface Refusal extends Coded {
+  readonly code: Status
+  readonly details: string
+}
+
+/** Converts a thrown value to a status. */
+export function statusObject(cause: unknown): Refusal {
   const error = ChordError.from(cause)
   // A lone surrogate has no UTF-8 encoding, and gRPC would throw while writing the status.
-  return { code: statusOf(error.code), details: wholeText(error.message) }
+  return { code: statusOf(error.code), details: wholeText(error.message), ...reasonCodeOf(error) }
 }
 
 function wholeText(text: string): string {

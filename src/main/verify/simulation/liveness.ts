@@ -100,7 +100,7 @@ export class LivenessBound {
 /** Why a node does not yet serve its arc, or null. */
 function unserved({ node, id }: Slot): string | null {
   const name = nodeLabel(id)
-  if (node?.restart?.problem !== undefined) return `${name} says: ${node.restart.problem}`
+  if (node?.restart?.problem !== undefined) return `${name} says: ${node.restart.problem.reason}`
   if (node === null || node.state !== 'running') return `${name} is ${node?.state ?? 'down'}`
   const { servedFrom, predecessor } = node.beliefs()
   if (servedFrom !== predecessor)

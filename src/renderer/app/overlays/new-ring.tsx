@@ -46,11 +46,11 @@ function NewRingForm() {
   const isProgram = useIsProgram()
   const usual = usualRing(windowStore.get(), bits)
   const { nodes = String(usual.nodes), keys = String(defaultCount(usual.sampleKeys, bits)) } = typed
-  const problem =
-    numberProblem(nodes, 'Nodes', {
-      least: 1,
-      most: Math.min(isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT, 2 ** bits)
-    }) ?? numberProblem(keys, 'Sample keys', { least: 0, most: MAX_BULK_KEYS })
+  const nodesProblem = numberProblem(nodes, 'Nodes', {
+    least: 1,
+    most: Math.min(isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT, 2 ** bits)
+  })
+  const problem = nodesProblem ?? numberProblem(keys, 'Sample keys', { least: 0, most: MAX_BULK_KEYS })
   const wrong = tried && problem !== null
   const submit = (event: FormEvent) => {
     event.preventDefault()
@@ -68,7 +68,7 @@ function NewRingForm() {
         inputMode="numeric"
         autoComplete="off"
         value={value}
-        aria-invalid={wrong && problem.startsWith(label)}
+        aria-invalid={wrong && name === (nodesProblem === null ? 'keys' : 'nodes')}
         aria-describedby="new-ring-note"
         onChange={(event) => setTyped({ ...typed, [name]: event.target.value })}
       />

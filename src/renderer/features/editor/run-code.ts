@@ -137,7 +137,9 @@ function faultSource(): LevelResult | string | undefined {
   const failure = result?.failure
   if (failure != null && (failure.step?.after === null || faultOf(failure, ranCode.get() ?? '') !== null)) return result
   if (liveRun !== runs) return undefined
-  return windowStore.get().live.nodes.find(({ reason }) => reason !== undefined && !reason.includes('another node'))?.id
+  return windowStore
+    .get()
+    .live.nodes.find(({ reason, reasonCode }) => reason !== undefined && reasonCode !== 'collateral')?.id
 }
 
 async function markFault(source: LevelResult | string | undefined, isCurrent: () => boolean): Promise<void> {

@@ -47,7 +47,7 @@ export async function exportSpan(format: SpanFormat, lengthMs: SpanMs, signal: A
   return saveAs(ending, new Blob([text], { type: mime }), warning)
 }
 
-/** The lab replies to an export only at its end, so the window knows its task only by the title. */
+/** The lab replies to an export only at its end, so the window does not know the name of its task. */
 function cancelLatestExport(): void {
   const { tasks } = windowStore.get().live
   const latest = tasks.findLast((task) => task.state === 'running' && isExport(task))

@@ -1,13 +1,11 @@
 /** Words for the lab's tasks. Pure. */
-import { RING_ENDED, type TaskView } from '../../../shared/model/types'
+import type { TaskView } from '../../../shared/model/types'
 import { count } from '../../../shared/util/words'
 
-/** The lab does not mark its exports, so the window knows them by their titles. */
-export const isExport = ({ title }: TaskView): boolean => title.startsWith('Export ')
+export const isExport = ({ kind }: TaskView): boolean => kind === 'export'
 
 /** Whether the end of its ring has cancelled a task. */
-export const isCutOff = ({ state, reason = '' }: TaskView): boolean =>
-  state === 'cancelled' && reason.startsWith(RING_ENDED)
+export const isCutOff = ({ reasonCode }: TaskView): boolean => reasonCode === 'ring-ended'
 
 /** Why a task did not finish; null if it did, or if the user cancelled it. */
 export function unfinishedWords(task: TaskView): string | null {

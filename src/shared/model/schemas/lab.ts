@@ -7,6 +7,7 @@ import { loadViolation } from './load'
 import { nodeView } from './node'
 import { flightView, slowView, stabilizeTimes } from './slow-motion'
 import { ringVariantFields } from '../../ring/ring-variant'
+import { REASON_CODES } from '../reasons'
 
 /** A transfer of keys from one node to another. */
 export const transferView = z.strictObject({
@@ -47,10 +48,15 @@ export type ClockView = z.output<typeof clockView>
 export const taskView = z.strictObject({
   task: z.string(),
   title: z.string(),
+  /** `restore`: it writes the keys of a restored or returning ring. Absent for the user's own writes. */
+  kind: z.enum(['export', 'restore']).optional(),
   done: count,
   total: count,
   state: z.enum(['running', 'done', 'cancelled', 'failed']),
   reason: z.string().optional(),
+  reasonCode: z.enum(REASON_CODES).optional(),
+  /** The puts of a cancelled task that were sent and not acknowledged. It may have stored these beyond `done`. */
+  inDoubt: count.optional(),
   startedAtMs: ms,
   /** Set if the task brings the user's own ring back. The window does not offer to cancel it. */
   isReturn: z.literal(true).optional()

@@ -18,7 +18,6 @@ import { viewOf } from './status'
 const LEADER_POLL_MS = 100
 
 /** Ends the error of an `add` that left a learner behind. Its outcome is known, although it timed out. */
-const ADD_AGAIN = 'Add it again.'
 
 /** Identifies a request in the log, so that a duplicate is recognized. */
 type RequestId = Pick<ForwardedRequest, 'operation' | 'since'>
@@ -237,7 +236,8 @@ export class ClientRequests {
       if (this.#writtenAt(step) === 0 && (await this.#driver.until(isReady, leftMs())) === null)
         throw new ChordError(
           'timeout',
-          `${nodeLabel(id)} has no vote yet: it is a learner that is still receiving the log. ${ADD_AGAIN}`
+          `${nodeLabel(id)} has no vote yet: it is a learner that is still receiving the log. Add it again.`,
+          { reasonCode: 'learner-behind' }
         )
       const promoted = (one: RaftMember): RaftMember => (one.id === id ? { ...one, isLearner: false } : one)
       last = await this.#change(step, leftMs(), (members) => members.map(promoted))
@@ -324,7 +324,7 @@ export function newName(random: Random): string {
 function withUnknownOutcome(cause: unknown): ChordError {
   const error = ChordError.from(cause)
   const isOpen = error.code === 'unavailable' || error.code === 'cancelled' || error.code === 'timeout'
-  return isOpen && !error.message.endsWith(ADD_AGAIN)
+  return isOpen && error.reasonCode !== 'learner-behind'
     ? new ChordError('timeout', `${error.message}: it may still take effect`)
     : error
 }

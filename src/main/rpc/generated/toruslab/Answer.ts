@@ -24,6 +24,10 @@ export interface Answer {
    * If the result exceeds one message, a handle for the remainder, to be fetched with the command `rest`.
    */
   'rest'?: (string);
+  /**
+   * On failure: what caused it, for programs. Usually empty.
+   */
+  'reasonCode'?: (string);
 }
 
 export interface Answer__Output {
@@ -48,4 +52,8 @@ export interface Answer__Output {
    * If the result exceeds one message, a handle for the remainder, to be fetched with the command `rest`.
    */
   'rest': (string);
+  /**
+   * On failure: what caused it, for programs. Usually empty.
+   */
+  'reasonCode': (string);
 }

@@ -12,6 +12,8 @@ export interface HistoryStep {
   /** Nodes that did the same thing at nearly the same time share one step. */
   nodes: Id[]
   text: string
+  /** How the node came by the copy, in words that continue a sentence about its owner. */
+  origin?: string
   /** The logged event that best explains it, if any. */
   event: Recorded | null
 }
@@ -105,7 +107,14 @@ function loaded(change: KeyChange, { changes, log, nodes, starts }: Evidence): H
     : starts.find((one) => one.node === node && one.atMs > change.atMs && one.atMs < (next?.atMs ?? Infinity))
   if (start === undefined) return null
   const text = deleted ? `deletion ${LOADED}` : LOADED
-  return { atMs: start.atMs, tone: 'move', nodes: [node], text, event: start.event }
+  return {
+    atMs: start.atMs,
+    tone: 'move',
+    nodes: [node],
+    text,
+    event: start.event,
+    ...(!deleted && { origin: `it was ${LOADED}` })
+  }
 }
 
 function taken(
@@ -117,7 +126,8 @@ function taken(
   const first = changes.find((one) => one.version === version && one.did !== 'dropped') ?? change
   if (first === change) {
     const text = deleted ? 'deleted here' : did === 'replaced' ? 'overwritten here' : 'written here'
-    return { atMs, tone: 'ok', nodes: [node], text, event: requestNear(log, keyId, atMs) }
+    const origin = deleted || did === 'replaced' ? {} : { origin: 'it was written there' }
+    return { atMs, tone: 'ok', nodes: [node], text, event: requestNear(log, keyId, atMs), ...origin }
   }
   const sources = [...holders].filter(([holder, held]) => held === version && holder !== node).map(([holder]) => holder)
   const isProcess = processOf(nodes, node) !== undefined
@@ -217,13 +227,7 @@ export function placementReason(row: KeyHistoryView['row'], steps: readonly Hist
   const current = own.slice(own.slice(0, -1).findLastIndex(isDrop) + 1)
   const step = current.findLast((one) => one.event?.type === 'transfer')
   const [first] = current
-  const how =
-    step !== undefined
-      ? `: ${step.text.replace(' here', '')}`
-      : first?.text.startsWith('written') === true
-        ? ': it was written there'
-        : first?.text === LOADED
-          ? `: it was ${LOADED}`
-          : ''
+  const origin = step?.text.replace(' here', '') ?? first?.origin
+  const how = origin === undefined ? '' : `: ${origin}`
   return `${owner} is the first live node at or after its id${how}.`
 }
