@@ -22,6 +22,7 @@ import { buildCli } from '../test/built-cli'
 import { authorityIn, writeCertificate } from './certificates'
 import { type CliRing, cliRing } from '../test/test-ring'
 import { TEST_DEADLINE_MS } from '../../util/test/deadline'
+import { RingServer } from '../../rpc/server/server'
 
 const SECRET = 'a-secret-of-observers'
 const TOKEN = mintToken(SECRET, 'admin')
@@ -246,6 +247,9 @@ test('attach refuses a bad address, a missing node, another id width, or a lab t
   const errorOf = async (address: string): Promise<string> => (await refusal(lab, 'ring.attach', { address })).message
   expect(await errorOf('nowhere')).toBe('address is not host:port: nowhere')
   expect(await errorOf('127.0.0.1:1')).toBe('no node answers at: 127.0.0.1:1')
+  const starting = await RingServer.bind({ space: SPACE_160, port: 0 })
+  closing.push(async () => starting.crash())
+  expect(await errorOf(starting.address)).toBe(`node is still starting: ${starting.address}`)
   const narrow = inlineLab({ bits: 16 })
   closing.push(() => narrow.close())
   const { node } = await ok(narrow, 'node.add', {})

@@ -11,14 +11,13 @@ import { Credentials } from '../../rpc/security/credentials'
 import { type Caller, greetingOf } from '../../rpc/link/link-proof'
 import { RingIdentity } from '../../rpc/link/ring-identity'
 import { type LocalRoute, routeTo } from '../../rpc/client/local-address'
-import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusDetection } from '../../interop/torus/detection'
 import { REAL_TIME } from '../../util/timers'
 import { idBitsAt } from '../id-width'
-import { noNode } from '../no-node'
 import { remark } from '../terminal'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
+import { diagnose } from '../../rpc/client/no-node'
 
 /** How long an address may take to answer. */
 const ANSWER_MS = 3000
@@ -195,10 +194,8 @@ async function contactAt(
     return { ref: { id: node.id, address }, replicas: neighbours === null ? null : Math.max(1, neighbours.copies) }
   } catch (cause) {
     const error = ChordError.from(cause)
-    const found = noNode(error)
+    const found = await diagnose(address, error, credentials?.tls ?? null, ANSWER_MS)
     if (found.kind === 'refuses') throw new OptionError(`join address refuses this node: ${address}: ${found.why}`)
-    const unsure = found.kind === 'foreign' ? await secureRefusal(address, credentials?.tls ?? null, ANSWER_MS) : null
-    if (unsure !== null) throw new OptionError(`join address refuses this node: ${address}: ${unsure}`)
     if (found.kind === 'foreign') return await torusAt(address, space, torusToken)
     if (found.kind === 'starting') return startingAt(address)
     if (found.kind === 'width') {

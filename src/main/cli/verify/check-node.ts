@@ -6,10 +6,10 @@ import { accountRefusal } from '../../rpc/security/account-check'
 import { RingClient } from '../../rpc/client/client'
 import { parseAddress } from '../address'
 import { EXIT } from '../../startup/exit-codes'
-import { noNode } from '../no-node'
 import { coloured, oneLine, ProgressLine, printLine, printJson } from '../terminal'
 import { ConformanceSession } from '../../interop/conformance/session'
 import { runChecks } from '../../interop/conformance/run-checks'
+import { noNode } from '../../rpc/client/no-node'
 
 /** Generous, so that a busy computer does not fail a correct node. */
 const TIMEOUT_MS = 15_000

@@ -1,5 +1,5 @@
 /** Attaches to a ring of external processes, and keeps discovering its nodes through their neighbours. */
-import type { Id, IdSpace } from '../../../shared/ring/ids'
+import { type Id, type IdSpace, widthsOfBytes } from '../../../shared/ring/ids'
 import { MAX_NODES } from '../../../shared/ring/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
 import { reportedProblem } from '../../../shared/wording/node-problems'
@@ -8,11 +8,13 @@ import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { inParallel } from '../../util/parallel'
 import type { HostBatch } from '../../host/protocol/batch'
-import { AttachedNode, noRingAt } from '../remote/attached-node'
+import { AttachedNode } from '../remote/attached-node'
 import type { Credentials } from '../../rpc/security/credentials'
-import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { RingClient } from '../../rpc/client/client'
 import type { Problem } from '../../../shared/model/reasons'
+import { diagnose, noNodeText } from '../../rpc/client/no-node'
+import { ChordError } from '../../chord/errors'
+import { accountRefusal } from '../../rpc/security/account-check'
 
 /** The pause between two polls of the ring. */
 const POLL_MS = 1000
@@ -46,8 +48,7 @@ export class Attachment {
   /** Discovers the ring. Rejects with a LabFailure that names the address if no compatible node answers there. */
   async begin(address: string): Promise<void> {
     const first = await this.#neighboursOf(address).catch(async (cause: unknown) => {
-      const why = await secureRefusal(address, this.#options.credentials.tls, ANSWER_MS)
-      throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why, { reasonCode: 'credentials' }))
+      throw await noRingAt(address, ChordError.from(cause), this.#options.credentials)
     })
     this.replicas = Math.max(1, first.copies)
     // Use the address that the user typed, whatever address the node advertises.
@@ -187,4 +188,19 @@ function refsIn({ predecessor, successors }: Neighbours): NodeRef[] {
 export function settingsOf(nodes: readonly NodeView[], replicas: number, settings: LabSettings): LabSettings {
   const listed = Math.max(...nodes.map(({ successors }) => successors.length))
   return { ...settings, successors: nodes.length - 1 > listed ? listed : settings.successors, replicas }
+}
+
+/** Turns the failure of the first contact into an error that names the address. */
+async function noRingAt(address: string, error: ChordError, { tls }: Credentials): Promise<LabFailure> {
+  const found = await diagnose(address, error, tls, ANSWER_MS)
+  if (found.kind === 'width')
+    return new LabFailure(
+      'conflict',
+      `ring with another id width: ${address} has ids of ${widthsOfBytes(found.bytes)} bits`
+    )
+  if (found.kind !== 'foreign') return new LabFailure('unavailable', noNodeText(address, found))
+  return new LabFailure(
+    'unavailable',
+    accountRefusal(address) ?? `no ring node answers at ${address}: ${error.message}`
+  )
 }

@@ -3,20 +3,18 @@
  * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { exactLabel, widthsOfBytes } from '../../../shared/ring/ids'
+import { exactLabel } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import { DEAD_STATES, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
 import { type Coded, isWaiting, type Problem } from '../../../shared/model/reasons'
 import type { Neighbours } from '../../chord/messages'
-import { accountRefusal } from '../../rpc/security/account-check'
 import type { Credentials } from '../../rpc/security/credentials'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { ProcessOps } from '../observer/commands'
 import type { HostResponse } from '../../host/protocol/operations'
 import { RemoteHost, type RemoteHostOptions } from './remote-host'
 import { RemoteNode } from './remote-node'
-import { IdWidthError } from '../../chord/errors'
 
 export interface AttachedNodeOptions extends RemoteHostOptions {
   readonly credentials: Credentials
@@ -185,19 +183,4 @@ type Beliefs = Pick<NodeView, 'predecessor' | 'successors' | 'servedFrom'>
 function beliefsOf({ predecessor, successors, servedFrom }: Neighbours): Beliefs {
   const named = successors.filter(({ address }) => address !== '')
   return { predecessor: predecessor.id, successors: named.map(({ id }) => id), servedFrom }
-}
-
-/** Turns the failure of the first contact into an error that names the address. */
-export function noRingAt(address: string, cause: unknown): LabFailure {
-  const failure = failureOf(cause)
-  const { message, reasonCode } = failure
-  if (cause instanceof IdWidthError)
-    return new LabFailure(
-      'conflict',
-      `ring with another id width: ${address} has ids of ${widthsOfBytes(cause.bytes)} bits`
-    )
-  if (reasonCode === 'no-listener' || isWaiting(failure)) return new LabFailure('unavailable', message)
-  const refuses = reasonCode === 'credentials' || reasonCode === 'token-expired'
-  if (refuses) return new LabFailure('unavailable', `node refuses: ${address}: ${message}`)
-  return new LabFailure('unavailable', accountRefusal(address) ?? `no ring node answers at ${address}: ${message}`)
 }
