@@ -226,7 +226,8 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('lesson.read', { text: JSON.stringify(lessons[0]) })
   const state = (await run('lab.state', {})) as { health: { level: string } }
   expect(state.health.level).not.toBe('none')
-  const text = JSON.stringify(await run('snapshot.export', {}))
+  const text = JSON.stringify(await run('snapshot.export', { receipt: 'r' }))
+  await run('snapshot.written', { receipt: 'r' })
   await run('snapshot.read', { text })
   await run('snapshot.restore', { text, confirm: true })
   await run('fork.run', { atMs: lab.model.atMs(), forMs: 1000, seed: 1 })
@@ -319,6 +320,7 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'scenario.run': { text: '', confirm: true },
   'scenario.record': { on: false },
   'break.set': { when: { keys: 1 } },
+  'snapshot.written': { receipt: '' },
   'snapshot.read': { text: '' },
   'snapshot.restore': { text: '', confirm: true },
   'record.batches': { afterMs: 0, toMs: 0 },

@@ -251,6 +251,7 @@ export const COMMAND_TABLE = {
   },
 
   'snapshot.export': { summary: 'Returns the ring as a snapshot', role: 'outlives', reply: 'large', returnsFile: true },
+  'snapshot.written': { summary: 'Reports that an exported snapshot is in its file', role: 'outlives' },
   'snapshot.read': {
     summary: 'Checks a snapshot, and opens its recording',
     role: 'outlives',

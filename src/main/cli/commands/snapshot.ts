@@ -54,13 +54,16 @@ async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: 
   // Such a snapshot has all that the running nodes hold.
   const lacksOnlyLostKeys =
     codes.includes('lost-keys') && codes.every((code) => code === 'lost-keys' || code === 'stopped-folders')
-  if (file === undefined || STANDARD_OUTPUT.has(file)) process.stdout.write(text)
-  else {
+  if (file === undefined || STANDARD_OUTPUT.has(file)) {
+    const error = await new Promise((resolve) => process.stdout.write(text, resolve))
+    if (error == null) await exported.confirmWritten()
+  } else {
     // The earlier file may be the last whole backup.
     const mayReplace = warning === undefined || (lacksOnlyLostKeys && (await supersedes(text, file)))
     const old = mayReplace ? null : keepAsOld(file)
     if (old !== null) remark(backupNotice(file, old))
     writeNamed(file, text, { isPrivate: true })
+    await exported.confirmWritten()
     if (flags.json === true) printJson({ file, bytes: Buffer.byteLength(text), old: old ?? undefined })
     else printLine(`written: ${file}`)
   }

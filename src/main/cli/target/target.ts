@@ -80,6 +80,8 @@ export interface Import {
 
 export interface ExportedSnapshot extends SnapshotWarning {
   readonly text: string
+  /** Tells the lab that the text is written, so that it may stop without asking. Never rejects. */
+  confirmWritten(): Promise<unknown>
 }
 
 /** Failed calls reject with a ChordError. */

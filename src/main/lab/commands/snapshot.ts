@@ -9,7 +9,14 @@ import { isUp } from '../ring/ring-plan'
 
 export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
   return {
-    'snapshot.export': async () => completed(await draftNow(lab)),
+    'snapshot.export': async ({ receipt }) => {
+      if (receipt !== undefined) await lab.unsavedWork.awaitWrite(receipt)
+      return completed(await draftNow(lab))
+    },
+    'snapshot.written': async ({ receipt }) => {
+      lab.unsavedWork.onWritten(receipt)
+      return {}
+    },
     'snapshot.read': async ({ text }) => {
       const { record, snapshot, state, ...rest } = await lab.reader.read('written', { text })
       const read = { ...rest, snapshot: new WrittenJson(snapshot), state: new WrittenJson(state) }

@@ -17,7 +17,7 @@ type ExportedSpan = Omit<Responses['record.export'], 'text'> & { text: LongText 
 export async function exportSpan(
   lab: LabContext,
   source: RecordingSource,
-  { format, fromMs, toMs = Infinity, of }: Accepted<'record.export'>
+  { format, fromMs, toMs = Infinity, of, receipt }: Accepted<'record.export'>
 ): Promise<ExportedSpan> {
   const { recording } = source
   if (toMs < fromMs) throw new LabFailure('invalid', `span ends before it begins: ${toMs} (from ${fromMs})`)
@@ -27,7 +27,7 @@ export async function exportSpan(
     const requested = toMs === Infinity ? `${fromMs} ms and later` : `${fromMs} to ${toMs} ms`
     throw new LabFailure('not-found', `span not in the recording: ${requested} (it covers ${reach})`)
   }
-  if (format === 'snapshot') return exportSnapshot(lab, source, { fromMs, toMs, of })
+  if (format === 'snapshot') return exportSnapshot(lab, source, { fromMs, toMs, of, receipt })
   const bounds = { fromMs: Math.max(fromMs, info.fromMs), toMs: Math.min(toMs, info.toMs) }
   const blocks = (await recording.packed(bounds.fromMs, bounds.toMs)).map(packedParts)
   return lab.tasks.runExport(`Export ${NAMES[format]}`, async (onProgress, stop) => {
@@ -45,10 +45,11 @@ export async function exportSpan(
 async function exportSnapshot(
   lab: LabContext,
   source: RecordingSource,
-  { fromMs, toMs, of }: { fromMs: number; toMs: number; of: string | undefined }
+  { fromMs, toMs, of, receipt }: Omit<Accepted<'record.export'>, 'format'> & { toMs: number }
 ): Promise<ExportedSpan> {
   const { recording } = source
   const isNow = of === undefined && toMs >= recording.info.toMs
+  if (isNow && receipt !== undefined) await lab.unsavedWork.awaitWrite(receipt)
   const hasKeys = of === undefined || (await lab.recordings.opened(of)?.keys()) != null
   const { snapshot, facts } = isNow ? await draftNow(lab) : await draftAt(lab, source, toMs)
   // The export may have waited for a refill, and the recording must reach the document.

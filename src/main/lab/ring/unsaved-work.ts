@@ -24,6 +24,8 @@ export class UnsavedWork {
   readonly #ring: CurrentRing
   #baseline: string | null = null
   #isBuilding = false
+  /** The latest export that has a receipt. */
+  #unwritten: { receipt: string; markSaved: () => void } | null = null
   /** Whether the last `sync` found the data folder deleted, which leaves the ring only in memory. */
   #isFolderDeleted = false
   /** The ring that is being filled, and whether it is the user's earlier one. */
@@ -62,6 +64,15 @@ export class UnsavedWork {
     if (!isFilled || this.#ring.isTemporary) return () => undefined
     const { fingerprint } = this.#userRing()
     return () => void (this.#baseline = fingerprint)
+  }
+
+  /** Like `beginSave`, for a client that writes the snapshot itself, and then reports that with the same receipt. */
+  async awaitWrite(receipt: string): Promise<void> {
+    this.#unwritten = { receipt, markSaved: await this.beginSave() }
+  }
+
+  onWritten(receipt: string): void {
+    if (this.#unwritten?.receipt === receipt) this.#unwritten.markSaved()
   }
 
   /** Runs `work`, which starts or restores a ring of the given size, and makes that ring the baseline. */

@@ -91,6 +91,21 @@ test('a snapshot does not save a change made while it is being written', async (
   expect(await atRisk()).not.toBeNull()
 })
 
+test('an export with a receipt saves the ring that it holds, once that receipt is reported as written', async () => {
+  await start()
+  await put('a', '1')
+  await ok(lab, 'snapshot.export', { receipt: 'first' })
+  await ok(lab, 'snapshot.written', { receipt: 'another' })
+  expect(await atRisk()).not.toBeNull()
+  await ok(lab, 'snapshot.written', { receipt: 'first' })
+  expect(await atRisk()).toBeNull()
+
+  await ok(lab, 'record.export', { format: 'snapshot', receipt: 'second' })
+  await put('b', '2')
+  await ok(lab, 'snapshot.written', { receipt: 'second' })
+  expect(await atRisk()).not.toBeNull()
+})
+
 test.each([false, true])('a temporary ring does not affect the parked one (changed: %s)', async (isChanged) => {
   await start()
   if (isChanged) await put('a', '1')
