@@ -203,6 +203,7 @@ describe('a file that is open', () => {
       text: '{}',
       snapshot: answer.value,
       record: null,
+      isSavedRun: false,
       isChanged: false,
       lab
     }

@@ -57,6 +57,8 @@ export interface OpenSnapshot {
   snapshot: Snapshot
   /** Its recording, which can be rewound like the live one; null if it holds only one moment. */
   record: OpenedRecording | null
+  /** It is the saved run of a lab, so no file has it yet, and `text` lacks its recording. */
+  isSavedRun: boolean
   /** The file was modified after it was exported. */
   isChanged: boolean
   lab: LabView
