@@ -20,19 +20,19 @@ export function Select(props: {
   const { label, value, options, onChange, disabled = false, placeholder, className = '' } = props
   const chosen = options.find((option) => option.value === value)
   return (
-    <Ariakit.SelectProvider value={value} setValue={(next: string) => onChange(next)}>
-      <Ariakit.Select className={`select ${className}`} aria-label={label} disabled={disabled}>
+    <Ariakit.ComboboxProvider selectedValue={value} setSelectedValue={(next: string) => onChange(next)}>
+      <Ariakit.ComboboxSelect className={`select ${className}`} aria-label={label} disabled={disabled}>
         <span className="cut">{chosen?.label ?? placeholder ?? value}</span>
         <ChevronDown size={14} strokeWidth={2} />
-      </Ariakit.Select>
-      <Ariakit.SelectPopover className="menu" gutter={4} sameWidth fixed unmountOnHide aria-label={label}>
+      </Ariakit.ComboboxSelect>
+      <Ariakit.ComboboxPopover className="menu" gutter={4} sameWidth fixed unmountOnHide aria-label={label}>
         {options.map((option) => (
-          <Ariakit.SelectItem key={option.value} value={option.value} className="menu-item">
+          <Ariakit.ComboboxItem key={option.value} value={option.value} className="menu-item">
             <span className="menu-check">{option.value === value ? <Check size={14} strokeWidth={2} /> : null}</span>
             <span>{option.label}</span>
-          </Ariakit.SelectItem>
+          </Ariakit.ComboboxItem>
         ))}
-      </Ariakit.SelectPopover>
-    </Ariakit.SelectProvider>
+      </Ariakit.ComboboxPopover>
+    </Ariakit.ComboboxProvider>
   )
 }

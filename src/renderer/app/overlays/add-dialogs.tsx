@@ -1,4 +1,4 @@
-import { useState, type FormEvent } from 'react'
+import { useState, type SubmitEvent } from 'react'
 import { exactLabel, idLabel } from '../../../shared/ring/ids'
 import { keyOf } from '../../../shared/ring/key-text'
 import { MAX_PROGRAM_NODES } from '../../../shared/ring/limits'
@@ -37,7 +37,7 @@ function ManyForm() {
   const problem = machinesProblem({ text, virtualNodes, weight }, capacity)
   const wrong = tried && problem !== null
   const isMachines = virtualNodes.trim() !== '1'
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return
@@ -96,7 +96,7 @@ function AtForm() {
   const isKey = isKeyName(id, bits)
   const problem = (isKey ? null : idProblem(id, bits)) ?? portProblem(port)
   const wrong = tried && problem !== null
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return

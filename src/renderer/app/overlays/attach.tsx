@@ -1,4 +1,4 @@
-import { useState, type FormEvent } from 'react'
+import { useState, type SubmitEvent } from 'react'
 import { Dialog } from '../../ui/dialog'
 import { attachRing } from '../../actions/lab'
 import { useWindow } from '../../state/window/lab'
@@ -23,7 +23,7 @@ function AttachForm() {
   const [tls, setTls] = useState('')
   const [problem, setProblem] = useState<string | null>(null)
   const [isBusy, setBusy] = useState(false)
-  const submit = async (event: FormEvent) => {
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault()
     setBusy(true)
     const { signal } = abortOnClose()

@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type FormEvent } from 'react'
+import { useEffect, useRef, useState, type SubmitEvent } from 'react'
 import { MAX_BULK_KEYS } from '../../../shared/ring/limits'
 import { plural, count } from '../../../shared/util/words'
 import { Dialog } from '../../ui/dialog'
@@ -20,7 +20,7 @@ export function Generate() {
   const [text, setText] = useState('1000')
   const [prefix, setPrefix] = useState('user:')
   const problem = countProblem(text, 'Number of keys', MAX_BULK_KEYS)
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     if (problem !== null) return
     close()
@@ -122,7 +122,7 @@ function ImportForm() {
     choose(dropped)
     droppedKeyFile.update(() => null)
   }, [dropped])
-  const submit = async (event: FormEvent) => {
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault()
     if (file === null || busy) return
     setBusy(true)

@@ -1,5 +1,5 @@
 import { X } from 'lucide-react'
-import { useState, type FormEvent } from 'react'
+import { useState, type SubmitEvent } from 'react'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { type FaultEnd, type FaultView, namesOf } from '../../../shared/model/fault'
 import { LIVE_STATES } from '../../../shared/model/types'
@@ -72,7 +72,7 @@ function NewRule() {
     { value: '', label: 'any node' },
     ...nodes.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))
   ]
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     if (problem === null) void setLatency(from === '' ? null : from, to === '' ? null : to, ms)
   }

@@ -1,4 +1,4 @@
-import { type FormEvent, useState } from 'react'
+import { type SubmitEvent, useState } from 'react'
 import { idSpace, nodeLabel, parseLabel } from '../../../shared/ring/ids'
 import { requestOrToast } from '../../actions/lab'
 import { showRequest } from '../../actions/route-drawing'
@@ -31,7 +31,7 @@ function LookUpForm() {
   const from = ids.find((id) => id === chosen) ?? ids[0]
   const problem = from === undefined ? 'No node is running.' : idProblem(text, bits)
   const wrong = tried && problem !== null
-  const submit = async (event: FormEvent) => {
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return

@@ -1,4 +1,4 @@
-import { type FormEvent, useState } from 'react'
+import { type SubmitEvent, useState } from 'react'
 import { defaultCount, MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
 import { MAX_BITS, MAX_BULK_KEYS, MAX_PROGRAM_NODES, MIN_BITS } from '../../../shared/ring/limits'
 import { count, plural } from '../../../shared/util/words'
@@ -52,7 +52,7 @@ function NewRingForm() {
   })
   const problem = nodesProblem ?? numberProblem(keys, 'Sample keys', { least: 0, most: MAX_BULK_KEYS })
   const wrong = tried && problem !== null
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return

@@ -46,7 +46,13 @@ export function Palette() {
 function Search() {
   const [text, setText] = useState('')
   return (
-    <Ariakit.ComboboxProvider open value={text} setValue={setText} includesBaseElement={false} resetValueOnHide>
+    <Ariakit.ComboboxProvider
+      open
+      inputValue={text}
+      setInputValue={setText}
+      compositeElementInFocusOrder={false}
+      resetValueOnHide
+    >
       <div className="palette-field">
         <SearchIcon size={16} strokeWidth={1.75} aria-hidden="true" />
         <Ariakit.Combobox

@@ -1,5 +1,5 @@
 import { X } from 'lucide-react'
-import { useState, type FormEvent } from 'react'
+import { useState, type SubmitEvent } from 'react'
 import { METHOD_NAME } from '../../../shared/ring/limits'
 import { wordsOf } from '../../../shared/model/condition'
 import { nodeLabel, type Id } from '../../../shared/ring/ids'
@@ -54,7 +54,7 @@ function BreakpointForm() {
   const from = { ...usePickedEnd(node, setNode), chosen: 0 }
   const readOnly = useReadOnlyReason()
   const isWord = moment !== MESSAGE || METHOD_NAME.test(method.trim())
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     const message = { message: method.trim(), ...(typeof from.end === 'string' ? { from: from.end } : {}) }
     if (isWord && readOnly === null) void setBreakpoint(MOMENTS[moment]?.when ?? message)

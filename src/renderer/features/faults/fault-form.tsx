@@ -1,4 +1,4 @@
-import type { FormEvent } from 'react'
+import type { SubmitEvent } from 'react'
 import { MAX_FAULT_MS } from '../../../shared/ring/limits'
 import { secondsProblem } from '../../ui/checks'
 import type { FaultEnd, FaultKind } from '../../../shared/model/fault'
@@ -33,7 +33,7 @@ export function FaultForm() {
     figureProblems[0] ??
     timeProblem(forText) ??
     endProblem(of, from.end)
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     if (problem !== null) return
     const ends = { from: from.end, to: to.end }

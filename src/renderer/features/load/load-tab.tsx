@@ -1,5 +1,5 @@
 import { CircleStop, Play } from 'lucide-react'
-import type { FormEvent } from 'react'
+import type { SubmitEvent } from 'react'
 import type { WorkloadView } from '../../../shared/model/load'
 import { Select } from '../../ui/select'
 import { EndSelect, usePickedEnd } from '../../widgets/end-select'
@@ -45,7 +45,7 @@ function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadVie
   const [problem] = Object.values(loadProblems(texts))
   const readOnly = useReadOnlyReason()
   const off = readOnly ?? (live === 0 ? 'Add a node first.' : (problem ?? null))
-  const submit = (event: FormEvent) => {
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     if (off === null && !isRunning) void startLoad(loadRequest(texts, from.end))
   }

@@ -1,4 +1,4 @@
-import { type FormEvent, useRef, useState } from 'react'
+import { type SubmitEvent, useRef, useState } from 'react'
 import type { Id } from '../../../shared/ring/ids'
 import type { RaftAnswer } from '../../../shared/model/services/raft'
 import { requestOrToast } from '../../actions/lab'
@@ -11,7 +11,7 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   const [value, setValue] = useState('red')
   const form = useRef<HTMLFormElement>(null)
   useFormFocus(form)
-  const send = async (event: FormEvent): Promise<void> => {
+  const send = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'set', name, value } } })
     if (reply === null) return

@@ -1,4 +1,4 @@
-import { type FormEvent, useState } from 'react'
+import { type SubmitEvent, useState } from 'react'
 import { idSpace, MAX_DECIMAL_BITS, parseLabel } from '../../../shared/ring/ids'
 import { keyOf } from '../../../shared/ring/key-text'
 import { messageOf } from '../../../shared/util/errors'
@@ -16,7 +16,7 @@ export function LookupBar() {
   const [text, setText] = useState('')
   const bits = useLab((lab) => lab.settings.bits)
   const example = useExampleKey()
-  const submit = (event: FormEvent<HTMLFormElement>): void => {
+  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault()
     const field = event.currentTarget.querySelector('input')
     const key = text === '' ? example : keyOf(text)
