@@ -1,7 +1,6 @@
 /** Lab nodes and the custom node of examples/typescript, joining and leaving concurrently. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { deferred } from '../../src/main/chord/timers'
 import {
   type Change,
   type CustomNode,
@@ -62,7 +61,7 @@ test('a leave loses no write when a node joins between the leaving node and a cu
   await ok(lab, 'node.add', { id: leaver })
   for (let n = 0, count = 0; count < 3; n++)
     if (inArc(first.id, hashId(SPACE_160, `key ${n}`), leaver)) await put(`key ${n}`, `${++count}`)
-  const [called, joined] = [deferred(), deferred()]
+  const [called, joined] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   vi.stubGlobal('beforeWhole', () => {
     called.resolve()
     return joined.promise

@@ -84,7 +84,7 @@ export async function bundle(entry, define = {}, preferred = []) {
     resolve: { extensions: [...preferred, '.web.ts', '.ts', '.tsx', '.mjs', '.js', '.json'] },
     build: {
       write: false,
-      target: ['chrome114', 'firefox128', 'safari17'],
+      target: ['chrome119', 'firefox128', 'safari17.4'],
       license: { fileName: LICENSES },
       assetsInlineLimit: () => true,
       cssCodeSplit: false,

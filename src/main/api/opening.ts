@@ -5,8 +5,8 @@ const opening = new WeakMap<LabApi, Promise<void>>()
 
 /** Marks the lab as opening until the returned function is called. */
 export function beginOpening(lab: LabApi): () => void {
-  let resolve: () => void
-  opening.set(lab, new Promise((done) => (resolve = done)))
+  const { promise, resolve } = Promise.withResolvers<void>()
+  opening.set(lab, promise)
   return () => {
     opening.delete(lab)
     resolve()

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { SimClock } from '../sim/clock'
-import { deferred, insist, withTimeout, pause } from './timers'
+import { insist, withTimeout, pause } from './timers'
 
 test('a pause ends on time, and a negative one immediately', async () => {
   const clock = new SimClock()
@@ -15,7 +15,7 @@ test('a pause ends on time, and a negative one immediately', async () => {
 
 test('withTimeout passes on a timely result or error, and returns null otherwise', async () => {
   const clock = new SimClock()
-  const { promise, resolve } = deferred<number>()
+  const { promise, resolve } = Promise.withResolvers<number>()
   const late = withTimeout(clock, promise, 50)
   const soon = withTimeout(clock, promise, 150)
   const ever = withTimeout(clock, promise, Number.POSITIVE_INFINITY)

@@ -51,23 +51,6 @@ export function insist<T>(clock: Timer, ms: number, send: (leftMs: number) => Pr
   })
 }
 
-/** A promise together with the functions that settle it. */
-export interface Deferred<T> {
-  readonly promise: Promise<T>
-  readonly resolve: (value: T) => void
-  readonly reject: (cause: Error) => void
-}
-
-export function deferred<T = void>(): Deferred<T> {
-  let resolve: Deferred<T>['resolve'] = () => {}
-  let reject: Deferred<T>['reject'] = () => {}
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes
-    reject = no
-  })
-  return { promise, resolve, reject }
-}
-
 /**
  * Runs work that no caller awaits. If it fails, the exception is thrown again from a timer of the node's clock, so that
  * the host can see which node it came from. An unhandled rejection would not show that.

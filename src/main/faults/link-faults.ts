@@ -32,7 +32,7 @@ type RuleOfKind<K extends Kind> = LinkRule & { what: OfKind<K> }
 export class LinkFaults {
   readonly isClear: boolean
   /** Rules by kind, in order of precedence. */
-  readonly #rules = new Map<Kind, LinkRule[]>()
+  readonly #rules: ReadonlyMap<Kind, LinkRule[]>
   readonly #from: Id
   readonly #to: Id
   readonly #spent: (fault: string, message: FaultableMessage) => void
@@ -48,11 +48,7 @@ export class LinkFaults {
     this.#to = to
     this.#spent = spent
     const fitting = bySpecificity(rules.filter((rule) => rule.fits(from, to)))
-    for (const rule of fitting) {
-      const same = this.#rules.get(rule.what.kind)
-      if (same === undefined) this.#rules.set(rule.what.kind, [rule])
-      else same.push(rule)
-    }
+    this.#rules = Map.groupBy(fitting, (rule) => rule.what.kind)
     this.isClear = fitting.length === 0
   }
 

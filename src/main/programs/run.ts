@@ -72,7 +72,7 @@ export class ProgramRun implements RunObserver {
   #failure: { violation: Violation; finding: Finding } | null = null
   #isOver = false
   #onStart: (() => void) | undefined
-  #onCancel: () => void = () => undefined
+  readonly #cancelled = Promise.withResolvers<void>()
   /** A situation may react to a step before its messages arrive. Polling would be too slow for that. */
   readonly #stepListeners = new Set<(step: Step) => void>()
   /** The scenario's current step, and the requests that had ended before it. */
@@ -185,7 +185,6 @@ export class ProgramRun implements RunObserver {
 
   /** The engine plays the scenario, which for a situation only starts the ring. */
   async #playAll(): ReturnType<Engine['run']> {
-    const cancelled = new Promise<void>((resolve) => (this.#onCancel = resolve))
     const result = await this.#engine.run()
     if (result.outcome !== 'passed' || this.#situation === undefined) return result
     const parts = { lab: this.#lab, engine: this.#engine, driver: this.#driver, evidence: this.#evidence }
@@ -194,7 +193,7 @@ export class ProgramRun implements RunObserver {
       fail: (violation) => this.#fail(violation),
       stepListeners: this.#stepListeners
     })
-    await Promise.race([cancelled, this.#situation.play(ring)])
+    await Promise.race([this.#cancelled.promise, this.#situation.play(ring)])
     return result
   }
 
@@ -208,7 +207,7 @@ export class ProgramRun implements RunObserver {
   }
 
   #cancel(): void {
-    this.#onCancel()
+    this.#cancelled.resolve()
     this.#engine.cancel()
   }
 

@@ -1,13 +1,13 @@
 /** Validation of keys and values, shared by all APIs. */
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from './limits'
-import { isWellFormed, quoted } from '../util/text'
+import { quoted } from '../util/text'
 
 const KEY_CHARS_QUOTED = 60
 
 /** Returns the error in a key, or null. */
 export function keyError(key: string): string | null {
   if (key === '') return 'key is empty: ""'
-  if (!isWellFormed(key)) return `key is not valid Unicode: ${quoted(key, KEY_CHARS_QUOTED)}`
+  if (!key.isWellFormed()) return `key is not valid Unicode: ${quoted(key, KEY_CHARS_QUOTED)}`
   if (fits(key, MAX_KEY_BYTES)) return null
   return `key too long: ${utf8Length(key)} bytes (limit ${MAX_KEY_BYTES}): ${quoted(key, KEY_CHARS_QUOTED)}`
 }
@@ -19,7 +19,7 @@ export function valueError({ encoding, data }: { encoding: 'utf8' | 'base64'; da
     const bytes = (data.length / 4) * 3 - (data.endsWith('==') ? 2 : data.endsWith('=') ? 1 : 0)
     return bytes <= MAX_VALUE_BYTES ? null : tooLarge(bytes)
   }
-  if (!isWellFormed(data)) return `value is not valid Unicode: ${quoted(data, KEY_CHARS_QUOTED)}`
+  if (!data.isWellFormed()) return `value is not valid Unicode: ${quoted(data, KEY_CHARS_QUOTED)}`
   return fits(data, MAX_VALUE_BYTES) ? null : tooLarge(utf8Length(data))
 }
 

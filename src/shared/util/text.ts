@@ -11,11 +11,6 @@ export class TextError extends Error {
 
 const LONE_SURROGATE = /\p{Surrogate}/u
 
-/** Whether a string has no lone surrogates, and so survives a round trip through UTF-8. */
-export function isWellFormed(text: string): boolean {
-  return !LONE_SURROGATE.test(text)
-}
-
 /** FNV-1a, cut to the 30 bits that V8 keeps in an array without boxing them. */
 export function textHash(text: string): number {
   let hash = 0x811c9dc5

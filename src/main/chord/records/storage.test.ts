@@ -8,7 +8,6 @@ import { NO_TICKET, RecentWrites } from './recent-writes'
 import { ticketIn } from './tickets'
 import { Storage } from './storage'
 import { recordWith } from '../test/testing'
-import { deferred } from '../timers'
 
 const SELF = '80'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -188,7 +187,7 @@ describe('expiry', () => {
 test('the only copy of a key is not read before the disk has its newest write', async () => {
   const one = fixture()
   await one.write('60', 'earlier')
-  const { promise: flushed, resolve: flush } = deferred()
+  const { promise: flushed, resolve: flush } = Promise.withResolvers<void>()
   one.store.flushed = () => flushed
   void one.write('50', 'a')
   const answered: string[] = []
@@ -204,7 +203,7 @@ test('the only copy of a key is not read before the disk has its newest write', 
 
 test('a retry is not acknowledged before the disk has the first attempt', async () => {
   const one = fixture()
-  const { promise: flushed, resolve: flush } = deferred()
+  const { promise: flushed, resolve: flush } = Promise.withResolvers<void>()
   one.store.flushed = () => flushed
   let answered = 0
   const attempts = [0, 5].map((ageMs) => one.write('50', 'a', { operation: 'slow', ageMs }).then(() => answered++))

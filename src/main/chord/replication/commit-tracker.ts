@@ -6,7 +6,6 @@
 import type { Id } from '../../../shared/ring/ids'
 import { compareVersions } from '../records/records'
 import type { StoredRecord, Version } from '../messages'
-import { deferred } from '../timers'
 
 /** `enough` members stored the record or confirmed the view; the view `ended` first; or too many are `unreachable`. */
 export type CommitOutcome = 'enough' | 'ended' | 'unreachable'
@@ -65,7 +64,7 @@ export class CommitTracker {
     if (progress === undefined || countHolders(progress, version) >= need) return Promise.resolve('enough')
     const same = progress.waiters.find((one) => one.need === need && compareVersions(one.version, version) === 0)
     if (same !== undefined) return same.outcome
-    const { promise: outcome, resolve: end } = deferred<CommitOutcome>()
+    const { promise: outcome, resolve: end } = Promise.withResolvers<CommitOutcome>()
     progress.waiters = [...progress.waiters, { version, need, outcome, end }]
     return outcome
   }

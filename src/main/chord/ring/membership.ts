@@ -13,7 +13,7 @@ import type { Clock, ProbeOutcome } from '../ports'
 import type { Prober } from '../prober'
 import { type MemberInput, type MembershipState, nextState } from './membership-steps'
 import type { Activity } from '../tracing'
-import { type Deferred, deferred, withTimeout, pause } from '../timers'
+import { withTimeout, pause } from '../timers'
 import { RingMerge } from './ring-merge'
 import type { Ring } from './ring'
 
@@ -38,7 +38,7 @@ export interface MembershipDeps {
 export class Membership {
   readonly #deps: MembershipDeps
   #state: MembershipState = 'starting'
-  #whenServing: Deferred<void> | null = null
+  #whenServing: PromiseWithResolvers<void> | null = null
   readonly #ringMerge: RingMerge
   #hasAnnouncedLeave = false
   /** Asked once, if this node is left alone before it serves. */
@@ -180,7 +180,7 @@ export class Membership {
     if (this.#state === 'running') return Promise.resolve()
     if (this.#state === 'stopped') return Promise.reject(this.#stopped())
     if (this.#whenServing === null) {
-      this.#whenServing = deferred()
+      this.#whenServing = Promise.withResolvers<void>()
       // Avoid an unhandled rejection if no caller is still waiting when the node stops.
       this.#whenServing.promise.catch(() => {})
     }

@@ -7,7 +7,6 @@ import type { NodeEvent } from '../../../shared/model/events'
 import type { NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import type { RestartOptions } from '../../chord/restart/ports'
-import { deferred } from '../../chord/timers'
 import type { Caller } from '../../rpc/link/link-proof'
 import type { RingIdentity } from '../../rpc/link/ring-identity'
 import type { DiskStore } from '../../store/disk-store'
@@ -53,7 +52,7 @@ export class Rejoin {
   readonly #checks = new Map<string, Promise<void>>()
   /** The last node of this ring that has called. */
   #caller: NodeRef | null = null
-  readonly #called = deferred()
+  readonly #called = Promise.withResolvers<void>()
 
   constructor(options: RejoinOptions) {
     this.#options = options

@@ -69,13 +69,12 @@ function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): 
     },
     crashMany: async ({ nodes }) => {
       if (hasProcess(nodes)) await stream.caughtUp()
-      const byHome = new Map<PoolHost, Id[]>()
-      for (const node of nodes) {
+      const byHome = Map.groupBy(nodes, (node) => {
         const home = directory.homeOf(node)
         const state = (threads.views.get(node) ?? processes.byId.get(node)?.view)?.state ?? 'crashed'
         if (DEAD_STATES.includes(state)) throw new LabFailure('conflict', `node is ${state}: ${exactLabel(node)}`)
-        byHome.set(home, [...(byHome.get(home) ?? []), node])
-      }
+        return home
+      })
       const lost = [...byHome].map(async ([home, own]) =>
         lostWith(home, own, (await home.host.call('crashMany', { nodes: own })).keysLost)
       )

@@ -69,14 +69,12 @@ export class RemoteNode {
   #isSilent = false
   #isClosed = false
   #waiting: { number: number; done: () => void }[] = []
-  readonly #firstBatch: Promise<void>
-  #settleFirst: { resolve: () => void; reject: (cause: Error) => void } = { resolve: () => {}, reject: () => {} }
+  readonly #firstBatch = Promise.withResolvers<void>()
 
   constructor(options: RemoteNodeOptions) {
     this.#options = options
     this.#client = this.#clientTo(options.address)
-    this.#firstBatch = new Promise((resolve, reject) => (this.#settleFirst = { resolve, reject }))
-    this.#firstBatch.catch(() => undefined)
+    this.#firstBatch.promise.catch(() => undefined)
     // If the process refuses us, `#listen` reports it.
     void this.#compareClocks()
       .catch(() => undefined)
@@ -98,7 +96,7 @@ export class RemoteNode {
 
   /** Resolves when the first batch arrives. Rejects if the process refuses us. */
   ready(): Promise<void> {
-    return this.#firstBatch
+    return this.#firstBatch.promise
   }
 
   /**
@@ -165,7 +163,7 @@ export class RemoteNode {
     clearTimeout(this.#silenceTimer)
     this.#stop()
     this.#client.close()
-    this.#settleFirst.reject(new LabFailure('cancelled', `connection is closed: ${this.#options.address}`))
+    this.#firstBatch.reject(new LabFailure('cancelled', `connection is closed: ${this.#options.address}`))
     this.#release(Infinity)
   }
 
@@ -196,7 +194,7 @@ export class RemoteNode {
   #cut(why: ChordError): void {
     // A refusal is permanent.
     if (why.code === 'refused' || why.code === 'invalid')
-      return this.#settleFirst.reject(new LabFailure('conflict', why.message))
+      return this.#firstBatch.reject(new LabFailure('conflict', why.message))
     // Do not make callers wait for batches that will only arrive after a reconnect.
     this.#release(Infinity)
     if (this.#isClosed) return
@@ -219,7 +217,7 @@ export class RemoteNode {
     batch.copyShiftMs = this.#shiftMs
     if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.#shiftMs)
     this.#options.batch(batch, missed)
-    this.#settleFirst.resolve()
+    this.#firstBatch.resolve()
     this.#release(number)
   }
 

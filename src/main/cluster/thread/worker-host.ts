@@ -29,7 +29,7 @@ export class WorkerHost implements HostConnection {
   #calls = 0
   #state: 'running' | 'closing' | 'ended' = 'running'
   #failure = ''
-  #onClosed: () => void = () => undefined
+  readonly #closed = Promise.withResolvers<void>()
 
   /** Starts the thread from `entry`, the bundled worker. */
   constructor(entry: string, options: HostOptions) {
@@ -62,10 +62,9 @@ export class WorkerHost implements HostConnection {
   async close(): Promise<void> {
     if (this.#state !== 'running') return
     this.#state = 'closing'
-    const ended = new Promise<void>((resolve) => (this.#onClosed = resolve))
     this.#thread.send({ t: 'close' })
     const timer = setTimeout(() => void this.#worker.terminate(), CLOSE_BOUND_MS)
-    await ended
+    await this.#closed.promise
     clearTimeout(timer)
   }
 
@@ -98,7 +97,7 @@ export class WorkerHost implements HostConnection {
     for (const { reject } of this.#waiting.values()) reject(error)
     this.#waiting.clear()
     if (!expected) for (const listener of this.#exitListeners) listener(reason)
-    this.#onClosed()
+    this.#closed.resolve()
   }
 }
 

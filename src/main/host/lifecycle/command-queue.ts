@@ -17,8 +17,7 @@ export class CommandQueues {
   /** Waits for exclusive access to the node, which may not exist yet. Throws LabFailure if the run ends first. */
   async begin(node: Id): Promise<Unlock> {
     const before = this.#last.get(node) ?? Promise.resolve()
-    let end: Unlock = () => {}
-    const released = new Promise<void>((resolve) => (end = resolve))
+    const { promise: released, resolve: end } = Promise.withResolvers<void>()
     const mine = before.then(() => released)
     this.#last.set(node, mine)
     void mine.then(() => this.#last.get(node) === mine && this.#last.delete(node))

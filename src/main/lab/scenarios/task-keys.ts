@@ -27,8 +27,7 @@ export class TaskKeys {
   /** How many of those commands are in progress. */
   commands = 0
   readonly #generated: { prefix: string; count: number; task: string | undefined }[] = []
-  #end: (after: Promise<Records>) => void = () => {}
-  readonly #after = new Promise<Records>((resolve) => (this.#end = resolve))
+  readonly #after = Promise.withResolvers<Records>()
   /** Whether the tasks wrote any key. It is known once `written` has resolved. */
   hasKeys = false
   /** Whether a fault ended during the tasks. They may have waited for that, and a scenario's puts would fail instead. */
@@ -48,12 +47,12 @@ export class TaskKeys {
   end(after: Promise<Records>, { tasks, faults }: Pick<LabState, 'tasks' | 'faults'>): void {
     this.outlastedFault = this.#faults.some(({ fault }) => !faults.some((one) => one.fault === fault))
     for (const one of this.#generated) one.count = tasks.find(({ task }) => task === one.task)?.done ?? one.count
-    this.#end(after)
+    this.#after.resolve(after)
   }
 
   /** Resolves after `end`. */
   async written(): Promise<Written> {
-    const [before, after] = [await this.before, await this.#after]
+    const [before, after] = [await this.before, await this.#after.promise]
     const written = [...after.values()].filter(({ key, version }) => before.get(key)?.version !== version)
     const large = this.#generated.filter(({ count }) => count > MAX_LISTED)
     const isUnlisted = ({ key }: SnapshotRecord): boolean =>

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ChordError } from '../../chord/errors'
-import { deferred } from '../../chord/timers'
 import { InlineHost } from '../../host/inline-host'
 import { DataFolder } from '../../host/data/data-folder'
 import type { HostOptions } from '../../host/protocol/connection'
@@ -35,7 +34,7 @@ test.each([1, 2])('on %i threads, a key that has not returned yet is unavailable
     labs.push(createLab({ connect, protoDir: PROTO_DIR, dataDir, replicas: 1, threads }))
     return labs.at(-1) as Lab
   }
-  const lastMayJoin = deferred()
+  const lastMayJoin = Promise.withResolvers<void>()
   onTestFinished(async () => {
     lastMayJoin.resolve()
     vi.restoreAllMocks()

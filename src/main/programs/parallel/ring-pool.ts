@@ -146,7 +146,6 @@ export const startPool = (program: Program, entry: string, jobs = defaultJobs())
   jobs > 1 ? new RingPool(program, entry, jobs) : undefined
 
 function newJob(ring: Ring): Job {
-  let resolve!: Job['resolve']
-  const outcome = new Promise<RunOutcome | null>((settle) => (resolve = settle))
+  const { promise: outcome, resolve } = Promise.withResolvers<RunOutcome | null>()
   return { ring, outcome, resolve, stop: new AbortController(), isStarted: false }
 }

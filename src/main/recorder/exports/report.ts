@@ -45,12 +45,7 @@ function verdicts(predicates: readonly PredicateView[]): string {
 }
 
 function callTable(rpcs: readonly TracedRpc[]): string {
-  const byMethod = new Map<string, TracedRpc[]>()
-  for (const rpc of rpcs) {
-    const known = byMethod.get(rpc.method)
-    if (known === undefined) byMethod.set(rpc.method, [rpc])
-    else known.push(rpc)
-  }
+  const byMethod = Map.groupBy(rpcs, ({ method }) => method)
   const rows = [...byMethod].map(([method, calls]) => {
     const tookMs = calls.map((rpc) => rpc.tookMs).sort((a, b) => a - b)
     const [half, most] = [0.5, 0.99].map((share) => (quantile(tookMs, share) ?? 0).toFixed(2)) as [string, string]
@@ -61,13 +56,8 @@ function callTable(rpcs: readonly TracedRpc[]): string {
 
 /** The longest request traces, each as a waterfall chart. */
 function longest(clock: NodeClock, rpcs: readonly TracedRpc[]): string {
-  const traces = new Map<number, TracedRpc[]>()
-  for (const rpc of rpcs) {
-    if (rpc.kind !== 'request') continue
-    const known = traces.get(rpc.trace)
-    if (known === undefined) traces.set(rpc.trace, [rpc])
-    else known.push(rpc)
-  }
+  const requests = rpcs.filter(({ kind }) => kind === 'request')
+  const traces = Map.groupBy(requests, ({ trace }) => trace)
   const spans = [...traces.values()].map((calls) => {
     const fromMs = Math.min(...calls.map((rpc) => rpc.startedMs))
     const toMs = Math.max(...calls.map((rpc) => rpc.startedMs + rpc.tookMs))

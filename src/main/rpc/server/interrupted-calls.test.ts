@@ -13,7 +13,6 @@ import { beforeAll, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import { MAX_VALUES_PER_CONNECTION } from '../../../shared/ring/limits'
 import type { Handler } from '../../chord/ports'
-import { deferred } from '../../chord/timers'
 import { issue, newAuthority } from '../security/authority'
 import { Credentials } from '../security/credentials'
 import { RingTls, SERVER_NAME, type TlsMaterial } from '../security/ring-tls'
@@ -135,7 +134,7 @@ function send(stream: ClientHttp2Stream, { method, stage }: Case): void {
 /** Plays a case on one path, and returns what the handler and the caller saw. */
 async function play(one: Case, isDirect: boolean) {
   const { method, hasTls, server: state, stage, interruption } = one
-  const mayReply = deferred()
+  const mayReply = Promise.withResolvers<void>()
   let handled = 0
   const handle = (() => {
     handled++
@@ -202,7 +201,7 @@ async function play(one: Case, isDirect: boolean) {
 
 /** Fills every slot that a connection has for large replies, which is impossible if one has leaked. */
 async function expectServing(caller: Caller, isDirect: boolean, handler: Handler): Promise<void> {
-  const allArrived = deferred()
+  const allArrived = Promise.withResolvers<void>()
   let arrived = 0
   handler.handle = (() => {
     if (++arrived === MAX_VALUES_PER_CONNECTION) allArrived.resolve()

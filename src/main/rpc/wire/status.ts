@@ -113,9 +113,5 @@ export interface Refusal extends Coded {
 export function statusObject(cause: unknown): Refusal {
   const error = ChordError.from(cause)
   // A lone surrogate has no UTF-8 encoding, and gRPC would throw while writing the status.
-  return { code: statusOf(error.code), details: wholeText(error.message), ...reasonCodeOf(error) }
-}
-
-function wholeText(text: string): string {
-  return Buffer.from(text).toString()
+  return { code: statusOf(error.code), details: error.message.toWellFormed(), ...reasonCodeOf(error) }
 }

@@ -10,7 +10,6 @@ import type { RequestOf } from '../../chord/messages'
 import type { RestartOptions } from '../../chord/restart/ports'
 import type { Store } from '../../chord/ports'
 import { MemoryDurableState } from '../../chord/services/durable-state'
-import { deferred } from '../../chord/timers'
 import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import { FaultTable } from '../../faults/table'
 import { MemoryStore } from '../../store/memory-store'
@@ -109,7 +108,7 @@ export class World {
 
   /** Lets the busy clients rest for `ms`, or until the returned function is called. */
   restClients(ms: number): () => void {
-    const { promise, resolve } = deferred()
+    const { promise, resolve } = Promise.withResolvers<void>()
     this.clientsRest = promise
     this.clock.deadline(ms, resolve)
     return resolve

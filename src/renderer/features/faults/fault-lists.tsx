@@ -93,11 +93,7 @@ export function HeldMessageList() {
 
 /** Groups messages by trace, in the order of each group's first message. */
 function byRequest(held: readonly HeldView[]): readonly HeldView[][] {
-  const groups = new Map<string, HeldView[]>()
-  for (const one of held) {
-    const name = one.trace === null ? one.held : `trace ${one.trace.trace}`
-    groups.set(name, [...(groups.get(name) ?? []), one])
-  }
+  const groups = Map.groupBy(held, (one) => (one.trace === null ? one.held : `trace ${one.trace.trace}`))
   return [...groups.values()]
 }
 

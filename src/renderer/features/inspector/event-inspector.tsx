@@ -150,12 +150,7 @@ function Keys({ event }: { event: Extract<Recorded, { type: 'keys-lost' | 'keys-
 }
 
 function byKind(events: readonly Recorded[]): ReadonlyMap<string, readonly Recorded[]> {
-  const kinds = new Map<string, Recorded[]>()
-  for (const event of events) {
-    const { kind } = eventWords(event)
-    kinds.set(kind, [...(kinds.get(kind) ?? []), event])
-  }
-  return kinds
+  return Map.groupBy(events, (event) => eventWords(event).kind)
 }
 
 /** The effects grouped by kind, with a link to the first of each. */

@@ -19,14 +19,9 @@ export interface WaterfallRow {
 /** The calls in depth-first order, with siblings sorted by start time. */
 export function waterfallRows(calls: readonly TracedRpc[]): WaterfallRow[] {
   const known = new Set(calls.map(({ rpc }) => rpc))
-  const children = new Map<number, TracedRpc[]>()
-  for (const call of [...calls].sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc)) {
-    // A call is a root if its parent is missing or is the call itself.
-    const parent = known.has(call.parent) && call.parent !== call.rpc ? call.parent : 0
-    const siblings = children.get(parent)
-    if (siblings === undefined) children.set(parent, [call])
-    else siblings.push(call)
-  }
+  const inOrder = [...calls].sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc)
+  // A call is a root if its parent is missing or is the call itself.
+  const children = Map.groupBy(inOrder, ({ parent, rpc }) => (known.has(parent) && parent !== rpc ? parent : 0))
   const rows: WaterfallRow[] = []
   const seen = new Set<number>()
   const walk = (parent: number, depth: number): void => {

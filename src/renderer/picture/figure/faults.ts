@@ -43,8 +43,7 @@ function faultFigure(ring: PlacedRing, faults: readonly Fault[]): Shape[] {
 
 /** Draws held messages as one envelope per link, labelled with the first message's method. */
 export function heldFigure(ring: PlacedRing, held: readonly HeldView[]): Shape[] {
-  const byLink = new Map<string, HeldView[]>()
-  for (const one of held) byLink.set(`${one.from} ${one.to}`, [...(byLink.get(`${one.from} ${one.to}`) ?? []), one])
+  const byLink = Map.groupBy(held, ({ from, to }) => `${from} ${to}`)
   const envelopes = [...byLink.values()].slice(0, MOST).flatMap(([first, ...others]) => {
     const chord = first === undefined ? null : chordOf(ring, first.from, first.to)
     if (first === undefined || chord === null) return []

@@ -20,10 +20,8 @@ export const machineTitle = (name: string): string => `Machine ${machineNumber(n
 export function machinesOf(nodes: readonly NodeView[]): Machine[] {
   const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const all = live.reduce((sum, { keys }) => sum + keys, 0)
-  const byName = new Map<string, NodeView[]>()
-  for (const node of nodes)
-    if (node.machine !== undefined) byName.set(node.machine, [...(byName.get(node.machine) ?? []), node])
-  return [...byName]
+  return [...Map.groupBy(nodes, ({ machine }) => machine)]
+    .filter((group): group is [string, NodeView[]] => group[0] !== undefined)
     .map(([name, virtualNodes]): Machine => {
       const up = virtualNodes.filter((one) => live.includes(one))
       const keys = up.reduce((sum, one) => sum + one.keys, 0)

@@ -71,14 +71,7 @@ function requestRow(request: LookupView, trace: number): TraceRow {
 }
 
 function callsByTrace(events: readonly Recorded[]): Map<number, RpcEvent[]> {
-  const byTrace = new Map<number, RpcEvent[]>()
-  for (const event of events) {
-    if (!isCall(event)) continue
-    const calls = byTrace.get(event.trace ?? 0)
-    if (calls === undefined) byTrace.set(event.trace ?? 0, [event])
-    else calls.push(event)
-  }
-  return byTrace
+  return Map.groupBy(events.filter(isCall), ({ trace }) => trace ?? 0)
 }
 
 /** The rows of the latest traces among the calls in `events`, except those of `requests`, newest first. */
