@@ -66,6 +66,11 @@ export class Member {
     return this.#running?.output() ?? ''
   }
 
+  /** Resolves to the exit code of its latest process. */
+  get ended(): Promise<unknown> {
+    return Promise.resolve(this.#running?.ended)
+  }
+
   /** Runs its command, and resolves when it serves, or waits for other nodes. Rejects with its output if it exits. */
   async start(args = this.args): Promise<void> {
     this.#running = startProgram(process.execPath, [CLI, 'node', ...args])

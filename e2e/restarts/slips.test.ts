@@ -12,9 +12,10 @@ describe.skipIf(process.platform === 'win32')('a mistyped', () => {
     for (const _round of [1, 2]) await ring.write(ring.first)
     await ring.first.stop('SIGKILL')
 
-    const { code, output } = await runCli('node', ...ring.first.args, '--join', other.first.address)
-    expect(output).toMatch(/Check this node's --join and --data, and the --data and user of .* --change-ring/)
-    expect(code).toBe(2)
+    await expect(ring.first.start([...ring.first.args, '--join', other.first.address])).rejects.toThrow(
+      /Check this node's --join and --data, and the --data and user of .* --change-ring/
+    )
+    expect(await ring.first.ended).toBe(2)
     await ring.first.start()
     for (const one of [ring, other]) await one.expectWhole()
   })
