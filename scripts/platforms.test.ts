@@ -67,6 +67,13 @@ describe.each(['linux', 'darwin', 'win32'])('on %s', (platform) => {
     expect(on(platform, text)).toContain('done')
   })
 
+  // Some releases of npm pass the user's setting to scripts, and all refuse it in a project's `npm ci`.
+  it.each(['npm_config_allow_scripts', 'NPM_CONFIG_ALLOW_SCRIPTS'])('npm installs although %s is set', (name) => {
+    rmSync(join(folder, 'node_modules'), { recursive: true, force: true })
+    const text = `import { ensureInstalled } from './scripts/lib/install.mjs'; await ensureInstalled(); console.log('done')`
+    expect(on(platform, text, { [name]: 'esbuild' })).toContain('done')
+  })
+
   it('the launcher stops a lab gracefully on SIGINT, with exit code 0', () => {
     const lab = `for (const event of ['SIGTERM', 'disconnect']) process.on(event, () => process.exit(0)); setInterval(() => {}, 1000); console.log('up')`
     const text = `import { runApp } from './src/main/cli/launch/child.mjs'

@@ -43,7 +43,12 @@ export async function ensureInstalled() {
   complain(`Installing the dependencies (${difference})…`)
   // An npm that runs this script passes its own settings on through the environment.
   const overrides = ['--global=false', '--dry-run=false', '--include=dev', '--include=optional']
+  // npm refuses this one in a project's installation, unless it comes from a file.
+  const env = Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_config_allow[_-]scripts$/i.test(name))
+  )
   const { code, output } = await runNpm(['ci', '--no-fund', '--no-audit', '--ignore-scripts', ...overrides], {
+    env,
     quiet: true
   })
   if (code !== 0) throw new Error(`npm ci failed with exit code ${code}:\n${output}`)
