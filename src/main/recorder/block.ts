@@ -46,6 +46,8 @@ export interface BlockPiece {
 
 const COMMA = Buffer.from(',')
 const END = Buffer.from(']}')
+const encoder = new TextEncoder()
+const decoder = new TextDecoder()
 
 /** The block that is being written. */
 export class BlockWriter implements BlockPiece {
@@ -55,8 +57,11 @@ export class BlockWriter implements BlockPiece {
   size = 0
   /** The state at the start, as JSON. */
   readonly checkpoint: string
-  /** Buffers, because strings of this size that live for seconds would burden the garbage collector. */
-  readonly #batches: Buffer[] = []
+  /**
+   * Bytes, because strings of this size that live for seconds would burden the garbage collector. Not Buffers, each of
+   * which would keep a whole pool of old messages alive.
+   */
+  readonly #batches: Uint8Array[] = []
   readonly #columns: RpcColumns[] = []
   /** What readers have parsed so far. The block changes many times a second, and each reader would parse all of it. */
   #parsed: Omit<OpenedBlock, 'rpcs'> | null = null
@@ -70,7 +75,7 @@ export class BlockWriter implements BlockPiece {
   append(batch: Batch, calls: readonly RpcColumns[]): string {
     for (const columns of calls) this.#takeCalls(batch, columns)
     const text = JSON.stringify(calls.length === 0 ? batch : withoutCalls(batch))
-    this.#batches.push(Buffer.from(text))
+    this.#batches.push(encoder.encode(text))
     this.size += text.length
     this.bounds.toMs = batch.atMs
     this.bounds.lastSeq = batch.lastSeq
@@ -95,7 +100,7 @@ export class BlockWriter implements BlockPiece {
 
   open(): OpenedBlock {
     const { checkpoint, batches } = this.#parsed ?? { checkpoint: JSON.parse(this.checkpoint) as LabState, batches: [] }
-    const later = this.#batches.slice(batches.length).map((bytes) => JSON.parse(bytes.toString('utf8')) as Batch)
+    const later = this.#batches.slice(batches.length).map((bytes) => JSON.parse(decoder.decode(bytes)) as Batch)
     this.#parsed = { checkpoint, batches: [...batches, ...later] }
     return { ...this.#parsed, rpcs: this.#joined() }
   }

@@ -111,7 +111,8 @@ function storedOf({ key, id, encoding, value, version, expiresAt, deleted }: Spa
   return {
     key,
     keyId: id,
-    value: Buffer.from(value, encoding),
+    // Copied out of Buffer's pool, as in `bytesOf`.
+    value: new Uint8Array(Buffer.from(value, encoding)),
     version: parseVersion(version),
     expiresAtMs: expiresAt ?? 0,
     deleted,

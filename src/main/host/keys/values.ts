@@ -11,7 +11,8 @@ const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 export function bytesOf(value: Bytes): Uint8Array {
   const error = valueError(value)
   if (error !== null) throw new LabFailure('invalid', error)
-  return Buffer.from(value.data, value.encoding)
+  // A short Buffer is a view of a shared pool, all of which a stored record would keep alive.
+  return new Uint8Array(Buffer.from(value.data, value.encoding))
 }
 
 /** Encodes bytes as UTF-8 text if they are valid UTF-8, and as base64 otherwise. */
