@@ -60,6 +60,7 @@ export class Operator {
       () => this.#stop(random.pick(up), 'SIGKILL'),
       () => this.#killAll(),
       () => this.followAdvice(),
+      () => this.#swapFolder(random.pick(up)),
       async () => {
         for (const member of this.#shuffled(up)) await this.#stop(member, 'SIGINT')
       },
@@ -102,6 +103,20 @@ export class Operator {
       await member.stop('SIGINT')
     } else return this.#startWith(member, folder)
     await this.start([member])
+  }
+
+  /** A crash and then a slip, which can leave an address with two folders that the ring counts on. */
+  async #swapFolder(member: Member): Promise<void> {
+    if (member === this.#members[0]) return
+    await this.#stop(member, 'SIGKILL')
+    await this.#startWith(member, otherFolder(member, this.runs.get(member)!.folder))
+  }
+
+  /** Restarts the whole ring, which brings out every folder that a slip has left in its roster. */
+  async restartAll(): Promise<void> {
+    await this.#killAll()
+    for (const member of this.#members) await this.start([member])
+    await this.followAdvice()
   }
 
   /** Does what the nodes say, and nothing else, until none of them waits. */

@@ -86,6 +86,8 @@ export async function playSeed(seed: number): Promise<Map<string, Operation[]>> 
     for (const member of members) if (!operator.up.has(member)) await operator.start([member])
     await operator.followAdvice()
     await ring.settled()
+    await operator.restartAll()
+    await ring.settled()
     await neighbour.expectWhole()
     for (const member of members) for (const key of KEYS) await expect.poll(() => clients.read(member, key)).toBe(true)
   } finally {
