@@ -47,19 +47,42 @@ const HINTS = {
   state: 'An id is a string of lower-case hex digits, padded with zeros to a fixed width.'
 } as const
 
+/** The common mistakes that have a hint of their own. */
+export type Mistake =
+  | 'endless-loop'
+  | 'late-message'
+  | 'endless-sending'
+  | 'debugger'
+  | 'early-exit'
+  | 'empty-object'
+  | 'null-address'
+  | 'unknown-address'
+  | 'reserved-field'
+  | 'unknown-pointer'
+  | 'successors-not-list'
+  | 'object-as-id'
+  | 'list-as-id'
+  | 'null-successor'
+  | 'finger-count'
+  | 'no-owner'
+  | 'no-value'
+  | 'no-error-code'
+
 /** A program broke the protocol or a limit. The message continues "Node 4f2a …". */
 export class ProgramFault extends Error {
   readonly rule: keyof typeof HINTS
   readonly hint: string
+  readonly mistake: Mistake | undefined
   /** A limit on real time was exceeded, and a busy machine may be the cause. */
   readonly isUncertain: boolean
   /** The node did nothing wrong, but ended with one that did. */
   isCollateral = false
 
-  constructor(rule: keyof typeof HINTS, message: string, isUncertain = false) {
+  constructor(rule: keyof typeof HINTS, message: string, mistake?: Mistake, isUncertain = false) {
     super(message)
     this.rule = rule
     this.hint = HINTS[rule]
+    this.mistake = mistake
     this.isUncertain = isUncertain
   }
 }
@@ -67,13 +90,22 @@ export class ProgramFault extends Error {
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
+const isEmptyObject = (value: unknown): boolean => isObject(value) && Object.keys(value).length === 0
+
+/** The prompt of Python's debugger. */
+const DEBUGGER = /^(> |--Return--)/
+
 /** Parses a line that node `src` wrote. Throws ProgramFault. */
 export function parseLine(src: Id, line: string): Message {
   let value: unknown
   try {
     value = JSON.parse(line)
   } catch {
-    throw new ProgramFault('stdout', `wrote a line to stdout that is not JSON: ${quoted(line, 120)}`)
+    throw new ProgramFault(
+      'stdout',
+      `wrote a line to stdout that is not JSON: ${quoted(line, 120)}`,
+      DEBUGGER.test(line) ? 'debugger' : undefined
+    )
   }
   if (!isObject(value) || !isObject(value['body']))
     throw new ProgramFault('stdout', `wrote a line to stdout that is not a message with a body: ${quoted(value, 120)}`)
@@ -85,25 +117,42 @@ export function parseLine(src: Id, line: string): Message {
     if (body[field] != null && !Number.isSafeInteger(body[field]))
       throw new ProgramFault(
         'message',
-        `sent \`${type}\`, but its \`${field}\` is not an integer: ${quoted(body[field])}`
+        `sent \`${type}\`, but its \`${field}\` is not an integer: ${quoted(body[field])}`,
+        'reserved-field'
       )
-  if (typeof dest !== 'string')
-    throw new ProgramFault('message', `sent \`${type}\` to ${quoted(dest ?? null)}, which is not a node's id`)
+  if (typeof dest !== 'string') {
+    const mistake = dest == null ? 'null-address' : isEmptyObject(dest) ? 'empty-object' : 'unknown-address'
+    throw new ProgramFault('message', `sent \`${type}\` to ${quoted(dest ?? null)}, which is not a node's id`, mistake)
+  }
   return { src, dest, body: body as Body }
 }
 
+function mistakeInId(value: unknown): Mistake | undefined {
+  if (Array.isArray(value)) return 'list-as-id'
+  if (!isObject(value)) return undefined
+  return isEmptyObject(value) ? 'empty-object' : 'object-as-id'
+}
+
 /** Throws ProgramFault unless `value` is an id. `what` names it: "as its predecessor". */
-export function checkedId(space: IdSpace, value: unknown, what: string): Id {
+export function checkedId(space: IdSpace, value: unknown, what: string, ifNull?: Mistake): Id {
   if (typeof value === 'string' && isId(space, value)) return value
   const form = `a string of ${Math.ceil(space.bits / 4)} lower-case hex digits`
-  throw new ProgramFault('state', `reported ${quoted(value ?? null)} ${what}, but an id is ${form}`)
+  throw new ProgramFault(
+    'state',
+    `reported ${quoted(value ?? null)} ${what}, but an id is ${form}`,
+    value == null ? ifNull : mistakeInId(value)
+  )
 }
 
 /** Throws ProgramFault. */
-function listIn(body: Body, field: string): unknown[] {
+function listIn(body: Body, field: string, mistake?: Mistake): unknown[] {
   const value = body[field] ?? []
   if (Array.isArray(value)) return value
-  throw new ProgramFault('message', `reported ${quoted(value)} as its ${field}, which must be a list`)
+  throw new ProgramFault(
+    'message',
+    `reported ${quoted(value)} as its ${field}, which must be a list`,
+    isEmptyObject(value) ? 'empty-object' : mistake
+  )
 }
 
 /** Throws ProgramFault if the fingers are malformed and `isRequired`. */
@@ -115,7 +164,8 @@ function parseFingers(body: Body, space: IdSpace, isRequired: boolean): (Id | nu
     if (fingers.length === 0 || fingers.length === space.bits) return fingers
     throw new ProgramFault(
       'message',
-      `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`
+      `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`,
+      'finger-count'
     )
   } catch (cause) {
     if (isRequired) throw cause
@@ -132,8 +182,8 @@ export function parseState({ src, body }: Message, space: IdSpace, length: numbe
   if (!('successors' in body))
     throw new ProgramFault('message', `answered \`state\` without the field successors: ${quoted(body, 120)}`)
   const successors: Id[] = []
-  for (const entry of listIn(body, 'successors').slice(0, length)) {
-    const id = checkedId(space, entry, 'in its successor list')
+  for (const entry of listIn(body, 'successors', 'successors-not-list').slice(0, length)) {
+    const id = checkedId(space, entry, 'in its successor list', 'null-successor')
     if (successors.includes(id) || (id === src && successors.length > 0)) break
     successors.push(id)
     if (id === src) break
@@ -149,14 +199,14 @@ export function parseState({ src, body }: Message, space: IdSpace, length: numbe
 
 /** Throws ProgramFault unless `reply` is a well-formed answer to a client's request. */
 export function checkClientReply(space: IdSpace, { type }: Body, reply: Body): void {
-  const refuse = (why: string): never => {
-    throw new ProgramFault('message', `answered \`${type}\` with ${quoted(reply, 120)}, ${why}`)
+  const refuse = (why: string, mistake?: Mistake): never => {
+    throw new ProgramFault('message', `answered \`${type}\` with ${quoted(reply, 120)}, ${why}`, mistake)
   }
   if (reply.type === 'error' && type !== 'init') {
-    if (!Number.isInteger(reply['code'])) refuse('which has no integer code')
+    if (!Number.isInteger(reply['code'])) refuse('which has no integer code', 'no-error-code')
   } else if (reply.type !== `${type}_ok`) refuse(`whose type must be ${type}_ok`)
-  else if (type === 'lookup' && reply['owner'] == null) refuse('which names no owner')
+  else if (type === 'lookup' && reply['owner'] == null) refuse('which names no owner', 'no-owner')
   else if (type === 'lookup') checkedId(space, reply['owner'], 'as the owner')
   else if (type === 'read' && typeof reply['value'] !== 'string')
-    refuse('whose value is not a string. An absent key is an error with code 20')
+    refuse('whose value is not a string. An absent key is an error with code 20', 'no-value')
 }

@@ -45,12 +45,20 @@ export function readLine(id: Id, line: string, output: StepOutput | null): Messa
   const message = parseLine(id, line)
   const { dest, body } = message
   if (output === null)
-    throw new ProgramFault('stuck', `had sent \`${body.type}\` between two steps, after its reply to \`state\``)
+    throw new ProgramFault(
+      'stuck',
+      `had sent \`${body.type}\` between two steps, after its reply to \`state\``,
+      'late-message'
+    )
   if (dest === LAB && body.in_reply_to === STATE_ID) return message
   if (body.type === 'state_ok' && (dest === LAB || body.in_reply_to === STATE_ID))
     throw new ProgramFault('message', `must answer \`state\` to "lab" with its msg_id as in_reply_to: ${quoted(line)}`)
   if (output.sent.push(message) > MAX_STEP_MESSAGES)
-    throw new ProgramFault('flood', `sent more than ${count(MAX_STEP_MESSAGES)} messages, the last \`${body.type}\``)
+    throw new ProgramFault(
+      'flood',
+      `sent more than ${count(MAX_STEP_MESSAGES)} messages, the last \`${body.type}\``,
+      'endless-sending'
+    )
   if ((output.chars += line.length) > MAX_STEP_CHARS) throw new ProgramFault('flood', 'sent more than 16 MiB')
   return null
 }
@@ -61,11 +69,12 @@ export const STEP_FAULTS = {
   noFlush: () =>
     new ProgramFault('flush', 'did not flush stdout: its reply appeared only when the lab closed its input'),
   computing: (limitMs: number) =>
-    new ProgramFault('stuck', `was still computing after ${limitMs / 1000} s, as in an endless loop`),
+    new ProgramFault('stuck', `was still computing after ${limitMs / 1000} s, as in an endless loop`, 'endless-loop'),
   blocked: (limitMs: number, isUncertain = false) =>
     new ProgramFault(
       'stuck',
       `did not answer \`state\` within ${limitMs / 1000} s: it is blocked, or ignores it`,
+      undefined,
       isUncertain
     ),
   memory: (limitMb: number) => new ProgramFault('memory', `ran out of memory (the limit is ${count(limitMb)} MB)`)
@@ -91,5 +100,9 @@ export function endFault({ code, signal, stderr, isSilent }: Exit, detail: strin
   if (/MemoryError|out of memory|bad_alloc|cannot allocate memory|allocation failed/i.test(stderr))
     return new ProgramFault('memory', `ran out of memory${detail}`)
   const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`
-  return new ProgramFault('exit', `${how}${isSilent ? ' before its first message' : ''}${detail}`)
+  return new ProgramFault(
+    'exit',
+    `${how}${isSilent ? ' before its first message' : ''}${detail}`,
+    code === 0 ? 'early-exit' : undefined
+  )
 }

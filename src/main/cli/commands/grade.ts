@@ -234,7 +234,7 @@ function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe
 
 /** The shell, an interpreter or a build tool may need a variable that `grade` withholds. */
 function adviseVariables(graded: readonly Graded[]): void {
-  if (graded.every(({ attention }) => /The (program did not start|build failed)/.test(attention ?? '')))
+  if (graded.every(({ failsToStart }) => failsToStart))
     printLine('Programs and builds get only the variables of toolchains. If they need another, pass --env NAME.')
 }
 

@@ -5,14 +5,15 @@ import type { Evidence } from '../judge/evidence'
 import { isReply, type ProgramFault } from '../protocol'
 import type { Step } from '../ring'
 import { causeIn } from '../step-rules'
-import { FAULT_HINTS, JAVASCRIPT_HINTS } from './fault-hints'
+import { JAVASCRIPT_HINTS, MISTAKE_HINTS } from './fault-hints'
 import type { Finding } from './finding'
 import { handlersText, sourceOf } from './handlers'
 import { PLUMBING_HINTS, PYTHON_HINTS } from './python-hints'
 import { beginningOf, raceHint } from './races'
 import { capitalized, code, faultText, type HintTable, ownFrames, trigger } from './words'
 
-type Wording = Pick<Finding, 'text' | 'hint'>
+/** `where` is the sentence that follows `text`, and names the line or the handlers. It may be empty. */
+type Wording = Pick<Finding, 'text' | 'hint'> & { where: string }
 
 /** A starter's report of a wrong use: the problem, and on the next line what to do. */
 const USAGE_ERROR = /^UsageError: (.*?)\r?\n {2}(.*)/m
@@ -29,6 +30,8 @@ const REPLY_NAMES = /^(\)|r|re[ps]\w*|ans\w*|\w*reply)$/
 
 const hintIn = (table: HintTable, text: string): string | undefined =>
   table.find(([pattern]) => pattern.test(text))?.[1]
+
+const hintOf = ({ mistake, hint }: ProgramFault): string => (mistake === undefined ? hint : MISTAKE_HINTS[mistake])
 
 /** The student's frames of the last traceback, the innermost first. */
 function studentFrames(stderr: string): Frame[] {
@@ -55,8 +58,8 @@ function usageError(evidence: Evidence, step: Step, stderr: string): Wording | n
   const inPython = stack?.cause?.startsWith('UsageError') === true ? stack.frames.at(-1) : undefined
   const frame = file === undefined ? inPython : { file, line: Number(line), name }
   const where = frame === undefined ? handlersText(step) : `See ${placeText([frame])}.`
-  const text = `${capitalized(trigger(step))}, node ${step.node} stopped: ${problem}. ${where}`
-  return { text, hint: raceHint(evidence, step, problem) ?? hint }
+  const text = `${capitalized(trigger(step))}, node ${step.node} stopped: ${problem}.`
+  return { text, where, hint: raceHint(evidence, step, problem) ?? hint }
 }
 
 /** The hint for a field that a message lacks. `holder` is the name, or the `)`, before the field in the source. */
@@ -98,16 +101,15 @@ function crash(evidence: Evidence, step: Step, fault: ProgramFault): Wording {
     evidentHint(evidence, step, stderr, cause) ??
     (frame === undefined ? hintIn(PLUMBING_HINTS, cause) : undefined) ??
     hintIn(lastStack(stderr) === null ? JAVASCRIPT_HINTS : PYTHON_HINTS, cause) ??
-    hintIn(FAULT_HINTS, fault.message) ??
-    fault.hint
+    hintOf(fault)
   // After an empty block, Python names the next statement, and its message names the block.
   const hasPlace = frame !== undefined && !/ on line \d+$/.test(cause)
-  const where = hasPlace ? ` See ${placeText([frame, ...callers])}.` : chars > 0 ? ` ${handlersText(step)}` : ''
-  return { text: `${faultText(step, fault)}${where}`, hint }
+  const where = hasPlace ? `See ${placeText([frame, ...callers])}.` : chars > 0 ? handlersText(step) : ''
+  return { text: faultText(step, fault), where, hint }
 }
 
 export function explainFault(evidence: Evidence, step: Step, fault: ProgramFault): Wording {
   const { stderr } = evidence.node(step.node).process
   if (fault.rule === 'exit') return usageError(evidence, step, stderr) ?? crash(evidence, step, fault)
-  return { text: faultText(step, fault), hint: hintIn(FAULT_HINTS, fault.message) ?? fault.hint }
+  return { text: faultText(step, fault), where: '', hint: hintOf(fault) }
 }

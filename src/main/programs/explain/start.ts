@@ -18,17 +18,15 @@ const REPLACED: readonly (readonly [field: string, isUnusable: (state: ProgramSt
 ]
 
 /** `crash` is the explanation of the step in which the node ended. Returns null unless `start` is the cause. */
-export function unusableStart(evidence: Evidence, crash: Finding & { step: Step }): Finding | null {
+export function unusableStart(evidence: Evidence, crash: { step: Step; text: string }): Finding | null {
   const { node, before, trace: crashed } = crash.step
   const { contact, process } = evidence.node(node)
   const trace = evidence.stepsOf(node)[0]?.trace
   const step = trace && lastOf(trace.steps, (one) => one.node === node)
   if (trace === undefined || trace === crashed || step?.after == null) return null
   if (!MISSING_VALUE.test(causeIn(process.stderr)) && !MISSING_VALUE.test(crash.text)) return null
-  // The line of the crash is only a consequence.
-  const later = crash.text.replace(/ (See line|The handlers? involved) .*$/s, '')
   const found = (problem: string, hint: string): Finding => {
-    return { rule: 'unusable-start', step, nodes: [node], handlers: [], hint, text: `${problem} ${later}` }
+    return { rule: 'unusable-start', step, nodes: [node], handlers: [], hint, text: `${problem} ${crash.text}` }
   }
   if (before.successors.length === 0) {
     if (contact === null)

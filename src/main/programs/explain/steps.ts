@@ -29,8 +29,10 @@ export function droppedNeighbor({ step, pointer: kind, old, next }: ViolationOf<
 }
 
 export function processFault(evidence: Evidence, { step, fault }: ViolationOf<'fault'>): Finding {
-  const found = { rule: fault.rule, step, nodes: [step.node], ...explainFault(evidence, step, fault) }
-  const ofStart = fault.rule === 'exit' || fault.rule === 'message' ? unusableStart(evidence, found) : null
+  const { text, where, hint } = explainFault(evidence, step, fault)
+  const found = { rule: fault.rule, step, nodes: [step.node], text: `${text} ${where}`.trimEnd(), hint }
+  // If `start` is the cause, the place of the crash is only a consequence.
+  const ofStart = fault.rule === 'exit' || fault.rule === 'message' ? unusableStart(evidence, { step, text }) : null
   if (ofStart !== null) return ofStart
   if (step.before.successors.length === 0 && step.call === null && evidence.node(step.node).contact === null)
     found.text += ' It is the first node and has no contact, but has not created the ring.'

@@ -15,6 +15,8 @@ export interface Graded {
   readonly program: { readonly file: string | null; readonly command: string } | null
   /** Why the score may not be that of the student's work; null if it is. */
   readonly attention: string | null
+  /** Whether the build failed, or the program did not start. */
+  readonly failsToStart: boolean
   /** What was decided on the way, such as which of two files was graded. */
   readonly remarks: readonly string[]
   readonly files: readonly string[]

@@ -62,6 +62,7 @@ export class Grader {
   #files: readonly string[] = []
   #prepared: Prepared | null = null
   #program: Located | null = null
+  #hasBuildFailed = false
   /** Set if an older Python than the editor's could not start or compile the program. */
   #pythonNote: string | null = null
 
@@ -145,6 +146,7 @@ export class Grader {
       child.stderr.destroy()
     })
     if (code === 0) return
+    this.#hasBuildFailed = code !== null
     const hidden = hiddenCause({ command, folder })
     const how = code === null ? `did not end within ${BUILD_LIMIT_MS / 60_000} minutes, or was killed` : 'failed'
     const text = tidyOutput(output, folder).replace(GO_PREAMBLE, '').trim().slice(0, OUTPUT_CHARS)
@@ -270,7 +272,8 @@ export class Grader {
     const remarks = this.#remarks.filter((remark) => attention?.startsWith(remark) !== true)
     const { file = null, command } = this.#program ?? {}
     const program = command === undefined ? null : { file, command: withoutPaths(command) }
-    return { name, student, results, recordings, attention, remarks, files: this.#files, program }
+    const failsToStart = this.#hasBuildFailed || this.#startFailure() !== undefined
+    return { name, student, results, recordings, attention, failsToStart, remarks, files: this.#files, program }
   }
 
   #recordingPath(level: number): string {
