@@ -177,6 +177,12 @@ test('a copy lacks all of `venv` and `.venv`, unless such a folder is no virtual
   expect(['.venv', 'a/venv'].filter((name) => existsSync(join(root, name)))).toEqual([])
 })
 
+test('a copy keeps a program that lies in `venv` beside its pyvenv.cfg', async () => {
+  const folder = folderOf({ 'venv/pyvenv.cfg': '', 'venv/bin/python': '', 'venv/node.py': '' })
+  const { files } = await copyFolder(folder, join(fresh(), 'files'), true)
+  expect(files.toSorted()).toEqual(['venv/node.py', 'venv/pyvenv.cfg'])
+})
+
 describe.skipIf(lacks('python3'))('a program', () => {
   test.each([
     ['alone', 'packed/ada'],

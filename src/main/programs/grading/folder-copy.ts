@@ -1,5 +1,5 @@
 /** Copies a submission's folder on the disk so that its program behaves as in the original, and cannot reach the original. */
-import { accessSync, chmodSync, constants, existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs'
+import { accessSync, chmodSync, constants, existsSync, globSync, lstatSync, readdirSync, readlinkSync } from 'node:fs'
 import { realpathSync, type Stats, statSync, symlinkSync, utimesSync } from 'node:fs'
 import { cp } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
@@ -36,8 +36,9 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
     const name = relative(top, from)
     const isEnvironment = name !== '' && existsSync(join(from, 'pyvenv.cfg')) && !isLink(from)
     if (isEnvironment) environments.push(withSlashes(name))
+    const isWantedLitter = (): boolean => keepsLitter && (!isEnvironment || holdsPython(from))
     // A script may test for `venv` or `.venv`, and must not find half of it.
-    if (name !== '' && (isEnvironment || !keepsLitter) && isLitter(basename(from))) return false
+    if (name !== '' && isLitter(basename(from)) && !isWantedLitter()) return false
     const stats = name === '' ? statSync(top) : statsToCopy(top, from)
     if (stats === null) {
       if (isLink(from) && !isEnvironmentPart(top, from)) outsideLinks.push(withSlashes(name))
@@ -111,6 +112,9 @@ function isEnvironmentPart(top: string, path: string): boolean {
     existsSync(join(environment, 'pyvenv.cfg'))
   )
 }
+
+/** Whether a Python file lies at the top of a folder. In a virtual environment, only a student puts one there. */
+const holdsPython = (folder: string): boolean => globSync('*.py', { cwd: folder }).length > 0
 
 function isLink(path: string): boolean {
   try {
