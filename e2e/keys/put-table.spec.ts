@@ -7,14 +7,15 @@ import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { controlsOf, expiring, readContents } from '../window/put-form'
 import { RING_8, sampleKeys } from '../window/ring'
-import { expect, test } from '../window/test'
+import { type Call, expect, test } from '../window/test'
 
 const KEY = 'color'
+const SEEDED = 'green'
 /** As shortcuts, these letters would add a node and delete a key. */
 const VALUE = 'navy and blue'
 const TTL_SECONDS = 7200
 
-test.use({ seed: { ids: RING_8.ids, keys: { ...sampleKeys(3), [KEY]: 'green' }, replicas: 3 } })
+test.use({ seed: { ids: RING_8.ids, keys: { ...sampleKeys(3), [KEY]: SEEDED }, replicas: 3 } })
 
 type Step = (win: LabWindow) => Promise<void>
 
@@ -127,24 +128,59 @@ const CASES = Object.keys(BEFORE)
   )
   .filter(({ before, open }) => before !== 'a stored put' || open !== 'the key’s Put…')
 
-for (const { before, open, reach, ttl, send } of coveringSubset(CASES, pairsOf))
-  test(`after ${before}: open by ${open}, reach the value by ${reach}, set ${ttl}, send by ${send}`, async ({
-    win,
-    lab,
-    calls
-  }) => {
-    const { nodes, keys } = await readContents(lab)
-    await BEFORE[before]?.(win, lab)
-    await OPEN[open]?.run(win)
-    await REACH[reach]?.(win)
-    await type(VALUE)(win)
-    await SET_TTL[ttl]?.(win)
-    await SEND[send]?.(win)
-    const stored = ttl === NO_TTL ? VALUE : expiring(VALUE)
-    await expect.poll(() => readContents(lab)).toEqual({ nodes, keys: { ...keys, [KEY]: stored } })
-    if (ttl !== NO_TTL)
-      await expect
-        .poll(() => calls.map(({ request }) => request))
-        .toContainEqual(expect.objectContaining({ key: KEY, ttlSeconds: TTL_SECONDS }))
-    await expect(controlsOf(win).options).toBeHidden()
-  })
+type Case = (typeof CASES)[number]
+
+const titleOf = ({ open, reach, ttl, send }: Case): string =>
+  `open by ${open}, reach the value by ${reach}, set ${ttl}, send by ${send}`
+
+async function expectStored(
+  { before, open, reach, ttl, send }: Case,
+  win: LabWindow,
+  lab: SocketClient,
+  calls: Call[]
+): Promise<void> {
+  const { nodes, keys } = await readContents(lab)
+  const earlierCalls = calls.length
+  await BEFORE[before]?.(win, lab)
+  await OPEN[open]?.run(win)
+  await REACH[reach]?.(win)
+  await type(VALUE)(win)
+  await SET_TTL[ttl]?.(win)
+  await SEND[send]?.(win)
+  const stored = ttl === NO_TTL ? VALUE : expiring(VALUE)
+  await expect.poll(() => readContents(lab)).toEqual({ nodes, keys: { ...keys, [KEY]: stored } })
+  // The next case must not see this reply.
+  const sent = {
+    key: KEY,
+    value: { encoding: 'utf8', data: VALUE },
+    ...(ttl === NO_TTL ? {} : { ttlSeconds: TTL_SECONDS })
+  }
+  await expect
+    .poll(() => calls.slice(earlierCalls).map(({ request }) => request))
+    .toContainEqual(expect.objectContaining(sent))
+  await expect(controlsOf(win).options).toBeHidden()
+}
+
+/** Leaves the request bar and restores the key, so that a case cannot pass on the value of the one before it. */
+async function startOver(win: LabWindow, lab: SocketClient): Promise<void> {
+  await win.page.evaluate(() => (document.activeElement as HTMLElement).blur())
+  await lab.call('key.put', { key: KEY, value: { encoding: 'utf8', data: SEEDED } })
+  await expect.poll(async () => (await readContents(lab)).keys[KEY]).toBe(SEEDED)
+}
+
+/** These need an unused form, or leave a request on the ring. The other cases share a ring and a window. */
+const NEEDS_OWN_RING = ['nothing', 'a pending put']
+
+for (const [before, cases] of Map.groupBy(coveringSubset(CASES, pairsOf), (one) => one.before))
+  if (NEEDS_OWN_RING.includes(before))
+    for (const one of cases)
+      test(`after ${before}: ${titleOf(one)}`, ({ win, lab, calls }) => expectStored(one, win, lab, calls))
+  else
+    test(`after ${before}: each way to put`, async ({ win, lab, calls }) => {
+      test.setTimeout(cases.length * test.info().timeout)
+      for (const one of cases)
+        await test.step(titleOf(one), async () => {
+          await expectStored(one, win, lab, calls)
+          await startOver(win, lab)
+        })
+    })
