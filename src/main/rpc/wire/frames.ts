@@ -31,6 +31,8 @@ const TRACE_TAG = tagOf(9, LENGTH)
 const SERVED_TAG = tagOf(10, LENGTH)
 const REASON_TAG = tagOf(11, LENGTH)
 
+const NO_MESSAGE = Buffer.alloc(0)
+
 /** Collects frames into one `Frames` message. A frame that fails to encode is rolled back. */
 export class FrameWriter {
   readonly #wire: WireWriter
@@ -206,6 +208,8 @@ export class FrameReader {
       wire.position = end
       wire.end = message.length
     }
+    // A short message is a view of Buffer's pool, all of which an idle link would keep alive.
+    wire.open(NO_MESSAGE)
   }
 
   /** Decodes the body of the frame being visited. */
