@@ -7,6 +7,12 @@ export interface Option {
   label: ReactNode
 }
 
+/** The focus stays on the list's button, so the form or panel around it would take the same Esc for its own. */
+function consume(event: { stopPropagation(): void }): boolean {
+  event.stopPropagation()
+  return true
+}
+
 /** A drop-down list. */
 export function Select(props: {
   label: string
@@ -25,7 +31,15 @@ export function Select(props: {
         <span className="cut">{chosen?.label ?? placeholder ?? value}</span>
         <ChevronDown size={14} strokeWidth={2} />
       </Ariakit.ComboboxSelect>
-      <Ariakit.ComboboxPopover className="menu" gutter={4} sameWidth fixed unmountOnHide aria-label={label}>
+      <Ariakit.ComboboxPopover
+        className="menu"
+        gutter={4}
+        sameWidth
+        fixed
+        unmountOnHide
+        hideOnEscape={consume}
+        aria-label={label}
+      >
         {options.map((option) => (
           <Ariakit.ComboboxItem key={option.value} value={option.value} className="menu-item">
             <span className="menu-check">{option.value === value ? <Check size={14} strokeWidth={2} /> : null}</span>

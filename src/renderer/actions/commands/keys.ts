@@ -99,7 +99,9 @@ const TEXT_FIELD =
   'input:not([type=checkbox]):not([type=radio]):not([type=file]):not([type=range]), textarea, select, [contenteditable="true"]'
 /** A drop-down list jumps to the option whose first letters are typed. */
 const TYPING = `${TEXT_FIELD}, [role=combobox]`
-const MODAL = '[role=dialog], [role=alertdialog], [role=menu], [role=listbox][data-popover], [data-dialog]'
+/** The button of a drop-down list keeps the focus while the list is open. */
+export const OPEN_SELECT = '.select[aria-expanded=true]'
+const MODAL = `[role=dialog], [role=alertdialog], [role=menu], [role=listbox][data-popover], [data-dialog], ${OPEN_SELECT}`
 const CONTROL = 'input, [role=tab], [role=option], [role=menuitem], [role=radio], [role=separator]'
 const BUTTON = 'button, a[href], summary'
 

@@ -1,5 +1,5 @@
 import { type DOMAttributes, type KeyboardEvent, useRef } from 'react'
-import { focusAt, insertsText } from '../../actions/commands/keys'
+import { focusAt, insertsText, OPEN_SELECT } from '../../actions/commands/keys'
 import { focusValue, leaveRequest, runRequest } from '../../actions/request'
 import { windowStore } from '../../state/window/lab'
 import { showsOptions } from '../../state/window/window-state'
@@ -29,7 +29,7 @@ function handleKey(event: KeyboardEvent, target: Element, isAfterKeyField: boole
   const state = windowStore.get()
   const { op } = state.request
   // A menu of the options keeps its keys, so Esc closes only that menu.
-  if (target.closest('.menu') !== null) return
+  if (target.closest(`.menu, ${OPEN_SELECT}`) !== null) return
   if (event.key === 'Escape' && showsOptions(state)) {
     event.preventDefault()
     leaveRequest()
