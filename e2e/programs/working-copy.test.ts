@@ -177,6 +177,16 @@ test('a copy lacks all of `venv` and `.venv`, unless such a folder is no virtual
   expect(['.venv', 'a/venv'].filter((name) => existsSync(join(root, name)))).toEqual([])
 })
 
+test('the `activate` script of a copy does not lead to the original environment', async () => {
+  const folder = folderOf({ 'env/pyvenv.cfg': '', 'env/bin/activate': '' })
+  const scriptFor = (top: string) => `VIRTUAL_ENV=${join(top, 'env')}\nexport PYTHONPATH=src\n`
+  writeFileSync(join(folder, 'env/bin/activate'), scriptFor(folder))
+  const root = join(fresh(), 'files')
+  await copyFolder(folder, root, true)
+  expect(readFileSync(join(root, 'env/bin/activate'), 'utf8')).toBe(scriptFor(root))
+  expect(readFileSync(join(folder, 'env/bin/activate'), 'utf8')).toBe(scriptFor(folder))
+})
+
 test('a copy keeps a program that lies in `venv` beside its pyvenv.cfg', async () => {
   const folder = folderOf({ 'venv/pyvenv.cfg': '', 'venv/bin/python': '', 'venv/node.py': '' })
   const { files } = await copyFolder(folder, join(fresh(), 'files'), true)

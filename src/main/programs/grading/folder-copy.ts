@@ -1,6 +1,6 @@
 /** Copies a submission's folder on the disk so that its program behaves as in the original, and cannot reach the original. */
 import { accessSync, chmodSync, constants, existsSync, globSync, lstatSync, readdirSync, readlinkSync } from 'node:fs'
-import { realpathSync, type Stats, statSync, symlinkSync, utimesSync } from 'node:fs'
+import { readFileSync, realpathSync, type Stats, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { cp } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { isLitter, MAX_SUBMISSION_ENTRIES } from './entries'
@@ -53,12 +53,23 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   // The copy must be repaired, built and removed, even if the original is read-only.
   for (const [name, stats] of copied)
     chmodSync(join(root, name), (stats.mode & 0o777) | (stats.isFile() ? 0o600 : 0o700))
+  for (const [name, stats] of copied) if (stats.isFile()) redirectActivation(name, [top, resolve(folder)], root)
   for (const [name, target] of redirected) symlinkSync(target, join(root, name), linkTypeFor(join(top, name)))
   // `cp` keeps only the times of files, and a folder can be a target of `make` too.
   for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
   const files = [...copied].flatMap(([name, stats]) => (stats.isFile() ? withSlashes(name) : []))
   const folders = [...copied].flatMap(([name, stats]) => (stats.isDirectory() && name !== '' ? withSlashes(name) : []))
   return { files, folders, links, outsideLinks, environments }
+}
+
+/** An environment's `activate` script names the environment's absolute path, which would lead to the original. */
+function redirectActivation(name: string, originals: readonly string[], root: string): void {
+  const environment = dirname(dirname(name))
+  if (!/^activate\b/i.test(basename(name)) || !existsSync(join(root, environment, 'pyvenv.cfg'))) return
+  const script = readFileSync(join(root, name), 'utf8')
+  const original = originals.find((one) => script.includes(join(one, environment)))
+  if (original === undefined) return
+  writeFileSync(join(root, name), script.split(join(original, environment)).join(join(root, environment)))
 }
 
 /** On Windows, only a junction needs no privilege. */
