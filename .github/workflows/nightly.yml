@@ -43,4 +43,5 @@ jobs:
       - run: npm ci
       # The tests install missing tools only as root.
       - run: sudo apt-get update && sudo apt-get install -y zsh fish prometheus nginx
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run nightly -- ${{ matrix.area }}
