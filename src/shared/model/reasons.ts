@@ -24,7 +24,9 @@ export const NODE_REASON_CODES = [
   // An id in the message belongs to a ring with another number of bits.
   'id-width',
   // A timestamp is too far ahead of the node's clock.
-  'clock-ahead'
+  'clock-ahead',
+  // A new member of a Raft group has not caught up, so it got no vote.
+  'learner-behind'
 ] as const
 
 export const REASON_CODES = [
@@ -51,8 +53,6 @@ export const REASON_CODES = [
   'collateral',
   'host-ended',
   'ring-ended',
-  // A new member of a Raft group has not caught up, so it got no vote.
-  'learner-behind',
   // An exception that no code expected.
   'unexpected'
 ] as const

@@ -16,7 +16,6 @@ import type { StoredRecord } from '../messages'
 
 /** Allows for a version ceiling being slightly above the versions that it bounds. */
 const CEILING_MARGIN_MS = 60_000
-/** Only the code and the message of an error cross the wire, so this phrase identifies one that a clock caused. */
 
 /** A key is 1 to 1,024 bytes of UTF-8, without lone surrogates, which UTF-8 cannot encode. */
 export function checkKey(key: string): void {

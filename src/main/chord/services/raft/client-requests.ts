@@ -17,8 +17,6 @@ import { viewOf } from './status'
 /** How often to check for a new leader while the current one does not answer. */
 const LEADER_POLL_MS = 100
 
-/** Ends the error of an `add` that left a learner behind. Its outcome is known, although it timed out. */
-
 /** Identifies a request in the log, so that a duplicate is recognized. */
 type RequestId = Pick<ForwardedRequest, 'operation' | 'since'>
 
@@ -324,6 +322,7 @@ export function newName(random: Random): string {
 function withUnknownOutcome(cause: unknown): ChordError {
   const error = ChordError.from(cause)
   const isOpen = error.code === 'unavailable' || error.code === 'cancelled' || error.code === 'timeout'
+  // The outcome of an `add` that left a learner behind is known, although it timed out.
   return isOpen && error.reasonCode !== 'learner-behind'
     ? new ChordError('timeout', `${error.message}: it may still take effect`)
     : error
