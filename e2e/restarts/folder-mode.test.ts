@@ -11,7 +11,7 @@ test.skipIf(process.platform === 'win32')(
       prepare()
       chmodSync(first.folder, mode)
       await first.start()
-      const warnings = first.log.split('other accounts can read').length - 1
+      const warnings = first.log.split('lets other accounts read').length - 1
       return { mode: statSync(first.folder).mode & 0o777, warnings }
     }
     const empty = (): void => {

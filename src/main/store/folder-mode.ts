@@ -21,7 +21,7 @@ export function protectDataFolder(folder: string, records = '.'): string | undef
     // A volume may refuse the change and still be usable. Opening the folder reports any other problem.
   }
   if (![folder, join(folder, records)].every(isOpenToOthers)) return undefined
-  return `other accounts can read the data folder: ${folder} (to prevent that, run chmod o-rwx on it)`
+  return `mode of the data folder lets other accounts read it: ${folder} (to prevent that, run chmod o-rwx on it)`
 }
 
 function isOpenToOthers(folder: string): boolean {
