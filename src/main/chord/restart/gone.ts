@@ -42,7 +42,7 @@ export async function declareGoneAt(
     keeper.merge(lost.map(steps.declaredGone))
     await keeper.save()
   }
-  return { why, isServing: ring.isOnRing && !wait.isClosed, hasFolder: lost.length > 0 }
+  return { why, isServing: ring.isOnRing && !wait.isClosed, lacksFolder: lost.length === 0 }
 }
 
 function standInFor({ folders }: Roster, node: NodeRef): Folder {

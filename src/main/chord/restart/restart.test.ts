@@ -255,7 +255,7 @@ describe('gone', () => {
 
   test('changes nothing unless it is confirmed, and then every node logs it', async () => {
     const ring = await withoutC()
-    expect(await ring.declare('b', 'c', false)).toEqual({ why: 'down', isServing: false, hasFolder: true })
+    expect(await ring.declare('b', 'c', false)).toEqual({ why: 'down', isServing: false, lacksFolder: false })
     await ring.clock.run(10_000)
     expect([await answers(ring, 'a'), ring.gone.size]).toEqual([[waitFor('c')], 0])
 
@@ -290,7 +290,7 @@ describe('gone', () => {
   test('tells a silent node from one that is down', async () => {
     const ring = await withoutC()
     ring.network.hang('b')
-    expect(await ring.declare('a', 'b', false)).toEqual({ why: 'silent', isServing: false, hasFolder: true })
+    expect(await ring.declare('a', 'b', false)).toEqual({ why: 'silent', isServing: false, lacksFolder: false })
   })
 
   test('is printed with a placeholder while several nodes are missing', async () => {
@@ -336,7 +336,7 @@ describe('gone', () => {
     ring.replaceFolder('c')
     await ring.run('c')
     expect(await ring.read('a', 'key-0')).toContain('Check the --data of c')
-    expect(await ring.declare('a', 'c', true)).toEqual({ why: 'other-folder', isServing: false, hasFolder: true })
+    expect(await ring.declare('a', 'c', true)).toEqual({ why: 'other-folder', isServing: false, lacksFolder: false })
     await expectOnly(ring, '', 'first')
 
     await ring.stop('ab')
