@@ -49,6 +49,8 @@ describe.skipIf(process.platform === 'win32')('a mistyped', () => {
     await expect
       .poll(() => a.log)
       .toContain(`${b.address} had several folders: run that node with the one that it served`)
+    // Until `a` has heard from `c`, its command has a placeholder.
+    await expect.poll(() => goneIn(a.log)).toContain(b.address)
 
     const gone = [...goneIn(a.log), '--confirm']
     expect(await runCli(...gone)).toEqual({ code: 2, output: expect.stringMatching(/2 folders are missing.*--all/) })
