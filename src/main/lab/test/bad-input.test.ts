@@ -271,7 +271,8 @@ test('a port that another program holds is named, and a node that cannot restart
   try {
     expect(await refusal(lab, 'node.restart', { node: dead })).toEqual({
       code: 'conflict',
-      message: `port in use: ${deadPort}`
+      message: `port in use: ${deadPort}`,
+      reasonCode: 'port-in-use'
     })
     expect(lab.model.nodes.get(dead)).toMatchObject({ state: 'crashed', reason: `port in use: ${deadPort}` })
   } finally {
