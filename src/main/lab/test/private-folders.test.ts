@@ -59,6 +59,9 @@ describe.skipIf(process.platform === 'win32')('folder modes', () => {
     expect(warnings).toEqual([])
     chmodSync(join(dataDir, 'nodes'), 0o755)
     await open().close()
-    expect([modeOf(dataDir), warnings]).toEqual([0o775, [expect.stringContaining(`data folder: ${dataDir}`)]])
+    expect([modeOf(dataDir), warnings]).toEqual([
+      0o775,
+      [expect.stringContaining(`lets other accounts read it: ${dataDir}`)]
+    ])
   })
 })
