@@ -205,9 +205,9 @@ export class RingServer implements NodeServer {
   /** Stops like a crashing process: open connections break and new ones are refused. */
   crash(): void {
     this.#crashed = true
+    this.#handler = this.#links = null
     this.#connections.shut()
-    this.#server.forceShutdown()
-    this.#connections.destroy()
+    void this.#breakConnections()
   }
 
   /** Stops accepting calls, waits at most `boundMs` for those in flight, then aborts the rest. */
@@ -221,6 +221,12 @@ export class RingServer implements NodeServer {
       new Promise<void>((resolve) => (timer = setTimeout(resolve, boundMs)))
     ])
     clearTimeout(timer)
+    await this.#breakConnections()
+  }
+
+  async #breakConnections(): Promise<void> {
+    // The caller may be handling a message. Node 26 can abort the process if a session is destroyed while it is read.
+    await new Promise((resolve) => setImmediate(resolve))
     this.#server.forceShutdown()
     this.#connections.destroy()
   }
