@@ -49,3 +49,16 @@ test('runs stay within their limit: the oldest files are deleted, and reading th
   expect(errors).toEqual([expect.stringMatching(/^older parts were deleted to free space: \d+ files$/)])
   expect(Recording.ofBlocks(blocks).at(Infinity).state).toMatchObject({ keys: 400, seq: 400 })
 })
+
+test('the lines of the open block stay in order if an earlier block ends while they wait for the disk', async () => {
+  const run = runName(1e12, 1)
+  const writer = new RunWriter(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, expect.unreachable)
+  writer.begin(JSON.stringify(EMPTY))
+  writer.add(JSON.stringify(batch(1)), [])
+  void writer.end(null, '')
+  writer.add(JSON.stringify(batch(2)), [])
+  await writer.end(null, '')
+  const { blocks, errors } = await readRun(join(folder, run), async (path) => readFileSync(path, 'utf8'))
+  expect(errors).toEqual([])
+  expect(Recording.ofBlocks(blocks).at(Infinity).state).toMatchObject({ keys: 2, seq: 2 })
+})

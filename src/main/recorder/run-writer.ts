@@ -49,9 +49,9 @@ export class RunWriter implements RecordingSink {
   #file = 1
   #fileBytes = 0
   #isFailing = false
-  /** The number of the current block, and its lines that wait to be written. */
+  /** The number of the current block, and its lines that the last queued write will take. */
   #open = 0
-  #waiting: string[] = []
+  #waiting: string[] | null = null
   /** The current key file: its number, the size of its first span, and its total size. */
   #keysFile = 0
   #heldBytes = 0
@@ -66,7 +66,7 @@ export class RunWriter implements RecordingSink {
   }
 
   begin(state: string): number {
-    this.#flush()
+    this.#waiting = null
     this.#open++
     this.#write(`{"state":${state},"sum":"${sumOf(state, [])}"}`)
     return this.#open
@@ -78,7 +78,6 @@ export class RunWriter implements RecordingSink {
   }
 
   end(begun: number | null, line: string): Promise<void> {
-    this.#flush()
     return this.#enqueue(async () => {
       const text = `${line}\n`
       if (this.#fileBytes > 0 && this.#fileBytes + text.length > this.#limits.fileBytes) {
@@ -116,26 +115,13 @@ export class RunWriter implements RecordingSink {
 
   /** Lines that arrive during a write are batched into the next one. */
   #write(line: string): void {
-    this.#waiting.push(line)
-    if (this.#waiting.length === 1) void this.#enqueue(() => this.#appendWaiting(this.#open))
-  }
-
-  /** Queues the waiting lines for the current block, to which they belong. */
-  #flush(): void {
-    const open = this.#open
-    const lines = this.#take()
-    if (lines !== '') void this.#enqueue(() => this.#append(fileName(open, 'open'), lines))
-  }
-
-  async #appendWaiting(open: number): Promise<void> {
-    const lines = this.#take()
-    if (lines !== '') await this.#append(fileName(open, 'open'), lines)
-  }
-
-  #take(): string {
-    const lines = this.#waiting.map((line) => `${line}\n`).join('')
-    this.#waiting = []
-    return lines
+    if (this.#waiting !== null) return void this.#waiting.push(`${line}\n`)
+    const [name, lines] = [fileName(this.#open, 'open'), [`${line}\n`]]
+    this.#waiting = lines
+    void this.#enqueue(() => {
+      if (this.#waiting === lines) this.#waiting = null
+      return this.#append(name, lines.join(''))
+    })
   }
 
   async #append(name: string, text: string | readonly string[]): Promise<void> {
