@@ -55,8 +55,9 @@ test('the lines of the open block stay in order if an earlier block ends while t
   const writer = new RunWriter(folder, run, { mostBytes: 60_000, fileBytes: 10_000 }, expect.unreachable)
   writer.begin(JSON.stringify(EMPTY))
   writer.add(JSON.stringify(batch(1)), [])
-  void writer.end(null, '')
+  const ended = writer.end(null, '')
   writer.add(JSON.stringify(batch(2)), [])
+  await ended
   await writer.end(null, '')
   const { blocks, errors } = await readRun(join(folder, run), async (path) => readFileSync(path, 'utf8'))
   expect(errors).toEqual([])
