@@ -377,6 +377,6 @@ async function handOver(before: Promise<void>, sink: RecordingSink, begun: numbe
 }
 
 /** Whether a batch changes more than rates and times. */
-function isChange({ nodes, removedNodes, settings, keys, clock }: Batch): boolean {
-  return nodes.length + removedNodes.length > 0 || [settings, keys, clock].some((part) => part !== undefined)
+function isChange({ nodes, removedNodes, settings, keys, clock, faults }: Batch): boolean {
+  return nodes.length + removedNodes.length > 0 || [settings, keys, clock, faults].some((part) => part !== undefined)
 }

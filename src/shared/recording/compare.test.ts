@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { type ComparedRecord, compareRecords } from './compare'
 import type { LabState, NodeView } from '../model/types'
+import { type FaultView, steadyDelay } from '../model/fault'
 
 /** A recording made of states, by time since its start. */
 function record(fromMs: number, states: [atMs: number, state: Partial<LabState>][]): ComparedRecord {
@@ -8,7 +9,14 @@ function record(fromMs: number, states: [atMs: number, state: Partial<LabState>]
   const at = (atMs: number): LabState => {
     const [, state] = states.filter(([ms]) => ms <= atMs - fromMs).at(-1) ?? [0, {}]
     const clock = { rate: 1, paused: false }
-    return { nodes: [], keys: 0, clock, health: { level: 'ideal', lostKeys: 0 }, ...state } as unknown as LabState
+    return {
+      nodes: [],
+      faults: [],
+      keys: 0,
+      clock,
+      health: { level: 'ideal', lostKeys: 0 },
+      ...state
+    } as unknown as LabState
   }
   return { fromMs, toMs: fromMs + last, changesMs: states.map(([ms]) => fromMs + ms), at }
 }
@@ -70,4 +78,16 @@ test('the order of fields makes no difference', () => {
   expect(compareRecords(a, b).differences).toEqual([])
   const c = withSettings({ stabilizeIntervalMs: 2000, successors: 4, bits: 160 })
   expect(compareRecords(a, c).differences).toMatchObject([{ field: 'settings' }])
+})
+
+test('faults differ by what they do, not by their ids, times, counters or order', () => {
+  const delay = (ms: number, n: number): FaultView => ({
+    ...{ fault: `f${n}`, group: `g${n}`, title: 'delay', what: steadyDelay(null, null, ms), state: 'on' },
+    ...{ setAtMs: n, sinceMs: n, startsAtMs: null, endsAtMs: 100 * n, when: null, flap: null },
+    touched: { messages: n, of: n }
+  })
+  const withFaults = (...faults: FaultView[]) => record(0, [[0, { faults }]])
+  const first = withFaults(delay(20, 1), delay(50, 2))
+  expect(compareRecords(first, withFaults(delay(50, 3), delay(20, 4))).differences).toEqual([])
+  expect(compareRecords(first, withFaults(delay(20, 1), delay(60, 2))).differences).toMatchObject([{ field: 'faults' }])
 })

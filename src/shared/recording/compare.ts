@@ -2,6 +2,7 @@
 import { withoutSlowMotion } from '../model/slow-motion'
 import type { LabState, NodeView } from '../model/types'
 import type { Comparison, Difference } from './types'
+import type { FaultView } from '../model/fault'
 
 export type { Comparison, Difference }
 
@@ -60,6 +61,15 @@ function momentsOf(a: ComparedRecord, b: ComparedRecord, comparedMs: number): nu
 /** The fields compared for the ring as a whole. */
 const RING_FIELDS = ['settings', 'faults', 'clock', 'keys']
 
+/** What a fault does. Its id, its times and its counters differ between any two runs. */
+export type FaultEffect = Pick<FaultView, 'what' | 'state' | 'when' | 'flap'>
+
+/** Sorted, because the order in which faults were set does not matter. */
+const effectsOf = (faults: readonly FaultView[]): FaultEffect[] =>
+  faults
+    .map(({ what, state, when, flap }) => ({ what, state, when: state === 'waiting' ? when : null, flap }))
+    .sort((a, b) => (shown(a) as string).localeCompare(shown(b) as string))
+
 type Found = Omit<Difference, 'sinceMs' | 'untilMs'>
 
 /** The differences between two states, keyed by node and field. */
@@ -71,7 +81,8 @@ function differencesOf(a: LabState, b: LabState): Map<string, Found> {
   }
   const [one, other] = [a, b].map((state): Record<string, unknown> => ({
     ...state,
-    clock: withoutSlowMotion(state.clock)
+    clock: withoutSlowMotion(state.clock),
+    faults: effectsOf(state.faults)
   }))
   for (const field of RING_FIELDS) note(null, field, one?.[field], other?.[field])
   note(null, 'lost keys', a.health.lostKeys, b.health.lostKeys)

@@ -1,11 +1,14 @@
 /** `snapshot compare`: prints how two rings differ, and then their recordings. */
-import type { Comparison } from '../../../shared/recording/compare'
+import type { Comparison, FaultEffect } from '../../../shared/recording/compare'
 import { count, plural } from '../../../shared/util/words'
 import { compareFiles } from '../../lab/import/compare-files'
 import type { NodeChange, RingChanges } from '../../lab/import/compare-rings'
 import { EXIT } from '../../startup/exit-codes'
 import { OptionError } from '../../startup/options'
 import { oneLine, printJson, printLines, remark, table } from '../terminal'
+import { faultWords } from '../../../shared/model/fault'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { timingWords } from '../../../shared/wording/faults'
 
 /** Lists of ids are long; this is enough to see where they diverge. */
 const VALUE_CHARS = 40
@@ -61,14 +64,19 @@ function changeLines({ nodes, keys }: RingChanges): string[] {
   ]
 }
 
+function valueWords(field: string, value: string): string {
+  const text = field === 'faults' ? (JSON.parse(value) as FaultEffect[]).map(effectWords).join('; ') || 'none' : value
+  return text.length > VALUE_CHARS ? `${text.slice(0, VALUE_CHARS)}…` : text
+}
+
+const effectWords = (fault: FaultEffect): string => faultWords(fault.what, nodeLabel) + timingWords(fault)
+
 function recordingLines({ differences, comparedMs, more }: Comparison): string[] {
   const span = `in the first ${inSeconds(comparedMs)} of the recordings`
   if (differences.length === 0) return [`no difference ${span}`]
   const rows = differences.map(({ node, field, a, b, sinceMs, untilMs }) => [
     ...[inSeconds(sinceMs), untilMs === null ? 'the end' : inSeconds(untilMs), node?.slice(0, 8) ?? 'ring', field],
-    ...[a, b].map((value) =>
-      value === null ? '–' : value.length > VALUE_CHARS ? `${value.slice(0, VALUE_CHARS)}…` : value
-    )
+    ...[a, b].map((value) => (value === null ? '–' : valueWords(field, value)))
   ])
   return [
     `${more ? 'more than ' : ''}${plural(differences.length, 'difference')} ${span}`,

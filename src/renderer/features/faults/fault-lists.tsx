@@ -6,10 +6,10 @@ import { nodeLabel } from '../../../shared/ring/ids'
 import { clearAllFaults, decide, hasFaultsToUndo, setFaults } from '../../actions/fault'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { clearFaults } from '../../actions/lab'
-import { wordsOf } from '../../../shared/model/condition'
 import { plural, count } from '../../../shared/util/words'
 import { faultWords, TRACE_WORDS } from '../../state/text/faults'
 import { Sides } from './partitions'
+import { timingWords } from '../../../shared/wording/faults'
 
 /** The active and scheduled faults, with buttons to clear one or all. */
 export function FaultsOn() {
@@ -35,14 +35,11 @@ export function FaultsOn() {
         <p className="hint">No faults are injected.</p>
       ) : (
         <ul>
-          {faults.map(({ fault, what, state, when, flap }) => (
+          {faults.map(({ fault, what, ...timing }) => (
             <li key={fault}>
               <span className="cut" title={faultWords(what)}>
                 {faultWords(what)}
-                {state === 'waiting' ? (
-                  <span className="hint">{when === null ? ' · waiting' : ` · when ${wordsOf(when, nodeLabel)}`}</span>
-                ) : null}
-                {flap === null ? null : <span className="hint"> · flapping</span>}
+                <span className="hint">{timingWords(timing)}</span>
               </span>
               <button
                 type="button"

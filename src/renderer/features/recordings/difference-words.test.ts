@@ -24,3 +24,12 @@ test('values are short: ids by their start, lists without brackets, fingers by t
   expect(valueWords('servedFrom', B)).toBe('from 8f22')
   expect(valueWords('clock', '{"rate":1,"paused":false}')).toBe('rate 1, paused false')
 })
+
+test('faults have the words of the fault list', () => {
+  const faults = [
+    { what: { kind: 'cut', from: A, to: null }, state: 'on', when: null, flap: null },
+    { what: { kind: 'hang', nodes: B }, state: 'waiting', when: null, flap: { onMs: 1, offMs: 1 } }
+  ]
+  expect(valueWords('faults', JSON.stringify(faults))).toBe('cut · 5e91 → any; hang · 8f22 · waiting · flapping')
+  expect(valueWords('faults', '[]')).toBe('none')
+})

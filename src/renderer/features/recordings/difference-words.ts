@@ -1,7 +1,9 @@
 /** Formats the differences between two recordings for a table. Pure. */
-import type { Difference } from '../../../shared/recording/compare'
+import type { Difference, FaultEffect } from '../../../shared/recording/compare'
 import { nodeLabel } from '../../../shared/ring/ids'
 import type { FingerSpan } from '../../../shared/model/types'
+import { faultWords } from '../../state/text/faults'
+import { timingWords } from '../../../shared/wording/faults'
 
 const FIELDS: Readonly<Record<string, string>> = { servedFrom: 'range' }
 
@@ -19,6 +21,8 @@ export function valueWords(field: string, value: string | null): string {
   if (!/^[[{]/.test(value)) return idWords(value)
   const parsed = JSON.parse(value) as unknown
   if (field === 'fingers') return (parsed as FingerSpan[]).map(fingerWords).join(', ') || 'none'
+  if (field === 'faults')
+    return (parsed as FaultEffect[]).map((one) => faultWords(one.what) + timingWords(one)).join('; ') || 'none'
   return partsOf(parsed).join(', ') || 'none'
 }
 
