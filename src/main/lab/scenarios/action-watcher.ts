@@ -117,6 +117,8 @@ export class ActionWatcher {
     if (moves !== null) this.#unanswered.set(action, { moves, from })
     const reply = await run().catch((cause: unknown) => {
       this.#log.end(action)
+      if (recorded === 'key' && !this.#ring.aborted)
+        this.#recorder.omitFailedWrite((request as Accepted<'key.delete'>).key)
       if (moves === null) this.#log.discard(action)
       else this.#unanswered.set(action, { moves, from, to: this.#moves.count })
       throw cause

@@ -47,6 +47,10 @@ const MAX_PUT_STEPS = 100
 /** How many omitted keys of each kind are named. */
 const NAMED_KEYS = 3
 
+function namesOf(keys: ReadonlySet<string>): string {
+  return `(${[...keys].slice(0, NAMED_KEYS).map(onOneLine).join(', ')}${keys.size > NAMED_KEYS ? ', …' : ''})`
+}
+
 export class ScenarioRecorder {
   readonly #head: Partial<Scenario>
   readonly #steps: ScenarioStep[] = []
@@ -55,6 +59,8 @@ export class ScenarioRecorder {
   readonly #omitted = new Set<string>()
   /** The omitted keys, by the reason. */
   readonly #omittedKeys = new Map<string, Set<string>>()
+  /** The keys of the puts and deletes that failed. */
+  readonly #failedWrites = new Set<string>()
   #bytes: number
   #addedNodes = 0
   /** The number of actions for which the file had no space. */
@@ -171,6 +177,11 @@ export class ScenarioRecorder {
     this.#omittedKeys.set(which, (this.#omittedKeys.get(which) ?? new Set<string>()).add(key))
   }
 
+  /** Names a put or delete that failed. If it took effect all the same, its key must be omitted too. */
+  omitFailedWrite(key: string): void {
+    this.#failedWrites.add(key)
+  }
+
   /** A sentence that names what the file omits, if anything. */
   warning(): string | undefined {
     const omissions = this.#omissions()
@@ -181,7 +192,7 @@ export class ScenarioRecorder {
   text(endMs = this.#lastStepMs, { isIdeal, hasLoss }: Outcome = { isIdeal: true, hasLoss: false }): string {
     const lastMs = Math.max(...this.#endsMs.filter((ms) => ms <= endMs))
     // What the file omits may be the cause of a loss, or the keys that were lost.
-    const expectsLoss = hasLoss && this.warning() === undefined
+    const expectsLoss = hasLoss && this.#omittedEffects().length === 0
     const expect = { ...(isIdeal && { ring: 'ideal' as const }), ...(expectsLoss && { holds: { lostKeys: 1 } }) }
     const last: ScenarioStep = {
       ...(lastMs > this.#lastStepMs || !isIdeal ? this.#timing(Math.max(lastMs, this.#lastStepMs)) : {}),
@@ -193,10 +204,14 @@ export class ScenarioRecorder {
   }
 
   #omissions(): string[] {
-    const keys = [...this.#omittedKeys].map(([which, all]) => {
-      const names = [...all].slice(0, NAMED_KEYS).map(onOneLine)
-      return `${plural(all.size, 'key')} ${which} (${names.join(', ')}${all.size > NAMED_KEYS ? ', …' : ''})`
-    })
+    const failed = this.#failedWrites
+    const writes = failed.size === 0 ? [] : [`the failed writes of ${plural(failed.size, 'key')} ${namesOf(failed)}`]
+    return [...this.#omittedEffects(), ...writes]
+  }
+
+  /** The omissions that have changed the ring. */
+  #omittedEffects(): string[] {
+    const keys = [...this.#omittedKeys].map(([which, all]) => `${plural(all.size, 'key')} ${which} ${namesOf(all)}`)
     const limits = `${count(MAX_STEPS)} steps and 1 MiB`
     const dropped = this.isFull ? [`the last ${plural(this.#dropped, 'action')}, because a file holds ${limits}`] : []
     return [...dropped, ...keys, ...this.#omitted]

@@ -188,6 +188,18 @@ describe('a recorded scenario', () => {
     expect((await user.replay()).steps.at(-1)?.expect?.holds).toBeUndefined()
   })
 
+  test('names a put that was refused, and still expects the loss', async () => {
+    const user = await User.start(1, 1)
+    await user.record()
+    const [node = ''] = user.ids()
+    await ok(user.lab, 'node.crash', { node, confirm: true })
+    await refusal(user.lab, 'key.put', { key: 'refused', value: VALUE, from: node })
+    await user.rest()
+    const { warning, steps } = await user.replay()
+    expect(warning).toBe('The scenario omits the failed writes of 1 key ("refused").')
+    expect(steps.at(-1)?.expect?.holds).toEqual({ lostKeys: 1 })
+  })
+
   test('says that it omits a put which is still waiting when the recording stops', async () => {
     const user = await User.start()
     await user.record()
