@@ -10,10 +10,16 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   const [name, setName] = useState('config/colour')
   const [value, setValue] = useState('red')
   const form = useRef<HTMLFormElement>(null)
+  /** The writes that await their commit. A double click must not send one again. */
+  const waiting = useRef(new Set<string>())
   useFormFocus(form)
   const send = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
+    const write = JSON.stringify([name, value])
+    if (waiting.current.has(write)) return
+    waiting.current.add(write)
     const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'set', name, value } } })
+    waiting.current.delete(write)
     if (reply === null) return
     toast('ok', `${name} is committed as entry ${String(reply.answer.index)}`)
     onDone()
