@@ -71,3 +71,35 @@ test(
     expect((await lab.call('record.moment', { atMs, events: 0 })).state.health.live).toBe(8)
   }
 )
+
+test(
+  'a fork says where the real run ends, and one that fails shows no earlier result',
+  { tag: '@served' },
+  async ({ win }) => {
+    let isFailing = false
+    await win.page.routeWebSocket(/\/door$/, (socket) => {
+      const server = socket.connectToServer()
+      socket.onMessage((text) => {
+        const frame = JSON.parse(String(text))
+        if (isFailing && frame.command === 'fork.run') frame.request.of = 'no-such-recording'
+        server.send(JSON.stringify(frame))
+      })
+    })
+    await win.page.reload()
+    await win.expectIdeal(8)
+    await win.page.keyboard.press('f')
+    const form = win.page.getByRole('form', { name: 'What if' })
+    await form.getByLabel('Runs for').fill('60000')
+    await form.getByLabel('Runs for').press('Enter')
+    const table = win.page.getByRole('table', { name: 'What differs' })
+    await expect(table.getByRole('columnheader', { name: /^as it was, ending at \+[\d.]+ s$/ })).toBeVisible()
+    await expect(win.page.getByRole('img', { name: /^As it was, ending at \+/ })).toBeVisible()
+    await win.page.getByRole('slider', { name: 'Time after the moment, both rings' }).press('Home')
+    await expect(win.page.getByRole('img', { name: /^As it was: / })).toBeVisible()
+
+    isFailing = true
+    await form.getByLabel('Runs for').press('Enter')
+    await expect(win.page.getByRole('complementary', { name: 'Fork' }).getByRole('alert')).toBeVisible()
+    await expect(table).toHaveCount(0)
+  }
+)

@@ -77,6 +77,8 @@ export type ForkRun = z.output<typeof forkRun>
 export const forkResult = z.strictObject({
   /** What really happened, without its traffic events. It ends early with the recording or the ring. */
   real: forkRun,
+  /** How long `real` lasts, if it ends early. */
+  realMs: ms.optional(),
   /** The unchanged run, as a baseline for the changed one. */
   same: forkRun,
   changed: forkRun,

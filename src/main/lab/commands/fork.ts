@@ -58,7 +58,7 @@ async function runFork(
   const unfit = faults.find((fault) => !isForkable(fault))
   if (unfit !== undefined) throw new LabFailure('invalid', `fault not supported in a fork: ${unfit.kind}`)
   const named = faults.map((fault) => renamedFault(fault, (node) => findNode(known, node).id))
-  const { run, events, switches, endedAtMs } = await realRunOf(source.recording, state, atMs, forMs)
+  const { run, events, switches, endedAtMs, lastsMs } = await realRunOf(source.recording, state, atMs, forMs)
   const happened = again ? actsIn(events, state.seq, atMs).slice(0, MAX_FORK_ACTS * 8) : []
   const views = run.batches.flatMap((batch) => batch.faults ?? [])
   const { faults: recordedFaults, omitted } = faultsIn(run.state, again ? events : [], views)
@@ -91,6 +91,7 @@ async function runFork(
   const faultsAgain = recordedFaults.filter(({ fromMs, toMs }) => (fromMs ?? toMs) !== null).length
   return {
     real,
+    ...(lastsMs < forMs && { realMs: lastsMs }),
     ...(await lab.forker.read('fork', fork)),
     ...(faultsAgain === 0 ? {} : { faultsAgain }),
     ...(omitted.length === 0 ? {} : { omitted }),

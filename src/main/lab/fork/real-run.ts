@@ -28,6 +28,8 @@ export interface RealRun {
   switches: ForkSwitch[]
   /** The lab time at which it ends. */
   endedAtMs: number
+  /** How long the recording and the ring go on after the moment, on the nodes' clock. At least `forMs` if they outlast it. */
+  lastsMs: number
 }
 
 /** The `forMs` on the nodes' clock after the lab time `atMs`, whose state is `state`. It ends early with its ring. */
@@ -61,7 +63,8 @@ export async function realRunOf(recording: Recording, state: LabState, atMs: num
     run: { state: { ...recorded, ...lagsAfter(state, plain, atMs), clock: plain, atMs }, batches },
     events: [...recording.batches(state.atMs - COMMAND_MS, state.atMs, Infinity), ...read].flatMap(eventsOf),
     switches,
-    endedAtMs: Math.max(atMs, within.at(-1)?.atMs ?? atMs)
+    endedAtMs: Math.max(atMs, within.at(-1)?.atMs ?? atMs),
+    lastsMs: Math.max(0, timeOf(Math.min(endMs, recording.info.toMs)) - atMs)
   }
 }
 
