@@ -28,6 +28,8 @@ export class Maintenance {
   #slowMs: number
   /** Runs one round; true requests another one immediately. */
   readonly #round: (pace: Pace) => Promise<boolean>
+  /** Whether the pauses start short after a change. Otherwise, each is the slow period. */
+  readonly #backsOff: boolean
   #pauseMs: number
   #cancel: ScheduledTask = () => {}
   #waiting = false
@@ -46,13 +48,15 @@ export class Maintenance {
     random: Random,
     slowMs: number,
     round: (pace: Pace) => Promise<boolean>,
-    tracing = new Tracing()
+    tracing = new Tracing(),
+    { backsOff = true } = {}
   ) {
     this.#clock = clock
     this.#tracing = tracing
     this.#random = random
     this.#slowMs = slowMs
     this.#round = round
+    this.#backsOff = backsOff
     this.#pauseMs = FIRST_PAUSE_MS
   }
 
@@ -142,7 +146,8 @@ export class Maintenance {
   }
 
   #nextPauseMs(): number {
-    const pauseMs = Math.min(Math.max(this.#pauseMs, PAUSE_FACTOR * this.#tookMs), this.#slowMs)
+    const leastMs = this.#backsOff ? PAUSE_FACTOR * this.#tookMs : this.#slowMs
+    const pauseMs = Math.min(Math.max(this.#pauseMs, leastMs), this.#slowMs)
     this.#pauseMs = Math.min(this.#pauseMs, this.#slowMs) * 2
     return pauseMs * (1 + JITTER * (2 * this.#random.next() - 1))
   }

@@ -51,6 +51,7 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
       {IS_VIEWER ? <LookupBar /> : <RequestBar isShort={viewport.width === 'narrow'} />}
       <div className="top-right">
         {viewport.width === 'full' ? <IdRange /> : null}
+        {viewport.width === 'narrow' ? null : <FixedPeriod />}
         <ShareIndicator />
         <StopPresenting />
         <button
@@ -79,6 +80,14 @@ function IdRange() {
     <span className="id-range hint cut" data-testid="id-range">
       {`${bits}-bit ids${bits <= MAX_DECIMAL_BITS ? `, 0 to ${2 ** bits - 1}` : ''}`}
     </span>
+  )
+}
+
+/** Such a ring heals slowly, which would otherwise look like a fault. */
+function FixedPeriod() {
+  const ms = useLab(({ settings }) => (settings.fixedPeriod === true ? settings.stabilizeIntervalMs : null))
+  return ms === null ? null : (
+    <span className="id-range hint cut" data-testid="fixed-period">{`Fixed period, ${ms / 1000} s`}</span>
   )
 }
 
