@@ -36,33 +36,54 @@ interface Cost {
 
 /** The figures of a run, from its start to `toMs`. */
 export function figuresOf({ state, batches, survivingKeys }: Run, toMs = Infinity): Figures {
-  let end = state
-  let cost: Cost = { ms: 0, calls: 0 }
-  let pointers = hasIdealPointers(state) ? cost : null
-  let replicas = isFullyReplicated(state) ? cost : null
+  const tally = new Tally(state)
   for (const batch of batches) {
     if (batch.atMs > toMs) break
-    const before = end
-    end = foldBatch(end, batch)
-    cost = { ms: batch.atMs - state.atMs, calls: cost.calls + batch.rpcs }
+    tally.add(batch)
+  }
+  return tally.figures(survivingKeys)
+}
+
+/** Takes the figures batch by batch, so that a long run need not keep its batches. */
+export class Tally {
+  readonly start: LabState
+  #end: LabState
+  #cost: Cost = { ms: 0, calls: 0 }
+  #pointers: Cost | null
+  #replicas: Cost | null
+
+  constructor(start: LabState) {
+    this.start = this.#end = start
+    this.#pointers = hasIdealPointers(start) ? this.#cost : null
+    this.#replicas = isFullyReplicated(start) ? this.#cost : null
+  }
+
+  add(batch: Batch): void {
+    const before = this.#end
+    const end = (this.#end = foldBatch(before, batch))
+    this.#cost = { ms: batch.atMs - this.start.atMs, calls: this.#cost.calls + batch.rpcs }
     // A repair can begin and end within one batch.
     const has = (...types: string[]): boolean => batch.events.some(({ type }) => types.includes(type))
-    if (has('successors-changed', 'predecessor-changed')) pointers = null
+    if (has('successors-changed', 'predecessor-changed')) this.#pointers = null
     const [was, is] = [replicaCountsOf(before), replicaCountsOf(end)]
-    if (is?.repaired !== was?.repaired) replicas = null
+    if (is?.repaired !== was?.repaired) this.#replicas = null
     // In a ring that does not change, only a write in flight lacks a copy, and that needs no repair.
-    const hasChanged = pointers === null || has('node-state') || is?.wanted !== was?.wanted
-    pointers = hasIdealPointers(end) ? (pointers ?? cost) : null
-    if (isFullyReplicated(end)) replicas ??= cost
-    else if (hasChanged) replicas = null
+    const hasChanged = this.#pointers === null || has('node-state') || is?.wanted !== was?.wanted
+    this.#pointers = hasIdealPointers(end) ? (this.#pointers ?? this.#cost) : null
+    if (isFullyReplicated(end)) this.#replicas ??= this.#cost
+    else if (hasChanged) this.#replicas = null
   }
-  const areKeysKnown = !hasUnknownCounts(state.nodes) && !hasUnknownCounts(end.nodes)
-  return {
-    keysLost: areKeysKnown ? Math.max(0, lostKeys(end) - lostKeys(state)) : null,
-    keysMoved: areKeysKnown && survivingKeys !== undefined ? movedKeys(survivingKeys, state, end) : null,
-    pointersMs: pointers?.ms ?? null,
-    copiesMs: replicas?.ms ?? null,
-    calls: pointers === null || replicas === null ? null : Math.max(pointers.calls, replicas.calls)
+
+  figures(survivingKeys: Run['survivingKeys']): Figures {
+    const [start, end, pointers, replicas] = [this.start, this.#end, this.#pointers, this.#replicas]
+    const areKeysKnown = !hasUnknownCounts(start.nodes) && !hasUnknownCounts(end.nodes)
+    return {
+      keysLost: areKeysKnown ? Math.max(0, lostKeys(end) - lostKeys(start)) : null,
+      keysMoved: areKeysKnown && survivingKeys !== undefined ? movedKeys(survivingKeys, start, end) : null,
+      pointersMs: pointers?.ms ?? null,
+      copiesMs: replicas?.ms ?? null,
+      calls: pointers === null || replicas === null ? null : Math.max(pointers.calls, replicas.calls)
+    }
   }
 }
 
@@ -71,7 +92,7 @@ export function figuresOf({ state, batches, survivingKeys }: Run, toMs = Infinit
  * between two such nodes always have the same owner, so a run need not carry their ids.
  */
 export function survivingKeysOf(
-  run: Run,
+  run: { state: LabState; batches: readonly Pick<Batch | LabState, 'nodes' | 'atMs'>[] },
   atStart: readonly ListedKey[],
   atEnd: readonly ListedKey[]
 ): Record<Id, number> {
