@@ -3,6 +3,7 @@ import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import type { Id } from '../../shared/ring/ids'
 import { MAX_PROGRAM_NODES } from '../../shared/ring/limits'
 import type { VirtualNode } from '../../shared/ring/machines'
+import { variantOf } from '../../shared/ring/ring-variant'
 import type { RingFacts } from '../faults/conditions'
 import { labClient } from '../lab/lab-client'
 import type { VirtualLab } from '../lab/virtual-lab'
@@ -170,7 +171,9 @@ export function unsupportedIn({ places, mutants, settings, steps, nodes }: Scena
   if ((places ?? 1) > 1) return 'places'
   if (mutants !== undefined) return 'mutants'
   if ((settings.replicas ?? 1) > 1) return 'settings.replicas'
-  const fields: (keyof ScenarioStep)[] = ['places', 'order', 'stabilize', 'ttlSeconds']
+  const variant = Object.keys(variantOf(settings)).at(-1)
+  if (variant !== undefined) return `settings.${variant}`
+  const fields: (keyof ScenarioStep)[] = ['places', 'order', 'stabilize', 'ttlSeconds', 'churn']
   for (const [i, step] of steps.entries()) {
     const field = fields.find((name) => step[name] !== undefined)
     if (field !== undefined) return `steps.${i}.${field}`

@@ -5,7 +5,7 @@ import { messageOf } from '../../shared/util/errors'
 import { DEFAULT_WITHIN_MS, type ScenarioDriver } from './driver'
 
 /** A node's state may be reported this long after the failure that its crash caused. */
-const REPORT_MS = 200
+export const REPORT_MS = 200
 
 /** The node that an action moves, and the test of its state that tells when the action has begun. */
 export interface Moved {

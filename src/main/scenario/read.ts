@@ -15,6 +15,7 @@ import { partsOf } from '../../shared/model/services/registry'
 import { plural } from '../../shared/util/words'
 import { type ValidationIssue, ValidationError, readBySchema, readCommented } from '../util/commented-json'
 import { MUTANTS } from '../model-check/mutants/ring'
+import { churnError } from './churn'
 import { unknownToMutants } from './mutants'
 import { listOf, nameError, namesError, capacityError } from './names'
 import { randomCount } from './random-nodes'
@@ -98,6 +99,8 @@ function check(scenario: Scenario, report: Report): void {
     checkNames(step, at, known, report)
     hasWrites ||= step.put !== undefined || step.generate !== undefined
     checkFaults(step, at, report)
+    const noChurn = churnError(scenario, i, known.started + known.added)
+    if (noChurn !== null) report([...at, 'churn'], noChurn)
     checkHeld(step.held, [...at, 'held'], report)
     if (step.ttlSeconds !== undefined && step.put === undefined) report([...at, 'ttlSeconds'], 'nothing is put')
     if (step.valueBytes !== undefined && step.generate === undefined)

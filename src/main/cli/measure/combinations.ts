@@ -15,7 +15,7 @@ export interface Varied {
 }
 
 /** A value as a table shows it. */
-export type Cell = string | number
+export type Cell = string | number | boolean
 
 export interface Combination {
   /** One value for each varied field. */
@@ -24,7 +24,7 @@ export interface Combination {
 }
 
 export const cellOf = (value: unknown): Cell =>
-  typeof value === 'string' || typeof value === 'number' ? value : JSON.stringify(value)
+  typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? value : JSON.stringify(value)
 
 /** `nodes=8, settings.replicas=2`. */
 export const settingWords = (varied: readonly Varied[], cells: readonly Cell[]): string =>

@@ -68,6 +68,23 @@ test('`one` has stale reads and `quorum` has none, but is slower', async () => {
   }
 })
 
+test('under churn, the share of wrong successors follows the theory, unless nodes react at once', async () => {
+  const [periodMs, lifetimeMs] = [1000, 30_000]
+  const short = ['nodes=24', 'steps.1.after=3000', `steps.0.churn.meanLifetimeMs=${lifetimeMs}`]
+  const [fixed] = await runsOf(
+    'churn',
+    ...short,
+    `settings.stabilizeIntervalMs=${periodMs}`,
+    'steps.1.sample.forMs=60000'
+  )
+  const [prompt] = await runsOf('churn', ...short, 'settings.fixedPeriod=false', 'steps.1.sample.forMs=5000')
+  const x = (2 * periodMs) / lifetimeMs
+  const theory = 100 * (1 - (1 - Math.exp(-x)) / x)
+  // About 100 changes give a standard error of 12 %.
+  expect(Math.abs(fixed!.figures.successorsWrong! / theory - 1)).toBeLessThan(0.35)
+  expect(prompt!.figures.successorsWrong).toBeLessThan(theory / 20)
+})
+
 test('the manual shows the shipped files', () => {
   const essentials = ({ name, nodes, places, keys, settings, steps }: ReturnType<typeof example>) => ({
     ...{ name, nodes, places, keys, settings },
@@ -75,6 +92,6 @@ test('the manual shows the shipped files', () => {
   })
   const shown = [...textOf('docs/learn/measure.md').matchAll(/```jsonc\n([^`]+)```/g)]
   expect(shown.map(([, text]) => essentials(readScenario(text!)))).toEqual(
-    ['crashes', 'hops', 'virtual-nodes', 'stale-reads'].map((name) => essentials(example(name)))
+    ['crashes', 'hops', 'virtual-nodes', 'stale-reads', 'churn'].map((name) => essentials(example(name)))
   )
 })

@@ -1,6 +1,7 @@
 /** The bundled scenarios, on real nodes and in the simulator. Both must reach the same verdict. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test } from 'vitest'
+import type { Scenario } from '../../../shared/formats/scenario'
 import { readScenario } from '../../scenario/read'
 import { playOnLab, playSimulated } from '../../cli/commands/scenario-run'
 import type { Lab } from '../lab'
@@ -11,6 +12,16 @@ import type { RunReport } from '../../scenario/report'
 const FOLDER = new URL('../../../../resources/scenarios/', import.meta.url)
 const FILES = readdirSync(FOLDER).filter((file) => file.endsWith('.jsonc'))
 const textOf = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
+
+/** Churn lasts for minutes, so its scenarios are played with a smaller ring, and ten times as fast. */
+function playable(file: string): Scenario {
+  const scenario = readScenario(textOf(file))
+  if (scenario.steps.every(({ churn }) => churn === undefined)) return scenario
+  const TIMES = ['stabilizeIntervalMs', 'meanLifetimeMs', 'forMs', 'after']
+  const shortened = (name: string, value: unknown): unknown =>
+    name === 'nodes' ? Math.min(16, value as number) : TIMES.includes(name) ? (value as number) / 10 : value
+  return readScenario(JSON.stringify(scenario, shortened))
+}
 
 const HOLD_ALL = { kind: 'hold', from: null, to: null, freeze: true }
 
@@ -53,7 +64,7 @@ test('a simulated command that can never finish fails its step', async () => {
 
 describe.each(FILES)('%s', (file) => {
   test('passes in the simulator, with three seeds', async () => {
-    const scenario = readScenario(textOf(file))
+    const scenario = playable(file)
     for (const seed of [1, 2, 3]) {
       const { failures } = await playSimulated({ ...scenario, seed }, file)
       expect({ seed, failures }).toEqual({ seed, failures: [] })
@@ -62,7 +73,7 @@ describe.each(FILES)('%s', (file) => {
 
   test('passes on real nodes', async () => {
     lab = inlineLab()
-    const { failures, outcome } = await playOnLab(labClient(lab), readScenario(textOf(file)), file)
+    const { failures, outcome } = await playOnLab(labClient(lab), playable(file), file)
     expect({ failures, outcome }).toEqual({ failures: [], outcome: 'passed' })
     expect(lab.model.faults).toEqual([])
   })
