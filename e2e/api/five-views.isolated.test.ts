@@ -2,61 +2,27 @@
  * A panel shows the same rows and figures for a moment, however the user reached it: live, after a reload, rewound, in
  * a saved run or in an exported file. The window's own store and actions read each view. `FUZZ_SEED` runs more seeds.
  */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { InlineHost } from '../../src/main/host/inline-host'
-import { createLab } from '../../src/main/lab/create-lab'
-import { SavedRecordings } from '../../src/main/lab/history/saved-recordings'
-import type { Lab } from '../../src/main/lab/lab'
 import { inMemorySettings, withReplicas } from '../../src/main/lab/settings/settings-store'
-import { ok, PROTO_DIR, send, settled } from '../../src/main/lab/test/testing'
+import { ok, settled } from '../../src/main/lab/test/testing'
 import { VirtualLab } from '../../src/main/lab/virtual-lab'
 import { SimRandom } from '../../src/main/sim/random'
-import { openSavedRun, openSnapshotText, returnToLive } from '../../src/renderer/actions/file'
+import { openSnapshotText, returnToLive } from '../../src/renderer/actions/file'
 import { goTo, whenShown } from '../../src/renderer/actions/rewind'
 import { showSince } from '../../src/renderer/features/recordings/recording-actions'
 import { cardInputs, cardsOf } from '../../src/renderer/features/statistics/use-cards'
 import { readTrace } from '../../src/renderer/features/traces/read-trace'
 import { applyUpdate, EMPTY_LAB, type LabView } from '../../src/renderer/state/model/lab-view'
 import { callsOf, drawnTrace, requestRows } from '../../src/renderer/state/model/trace-list'
-import { connect } from '../../src/renderer/state/queries/session'
-import { hasCallRates, shownLab, windowStore } from '../../src/renderer/state/window/lab'
-import type { LabConnection } from '../../src/shared/api/contract'
+import { hasCallRates, windowStore } from '../../src/renderer/state/window/lab'
 import { steadyDelay } from '../../src/shared/model/fault'
+
+import { asJson, openWindow, shown, startedLab, storedViews } from './views'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
 const SEEDS = Array.from({ length: process.env['FUZZ_SEED'] === undefined ? 2 : 20 }, (_, i) => FIRST_SEED + i)
 const ALL = { kind: '', method: '', node: '' }
 const VALUE = { encoding: 'utf8', data: 'x' } as const
-const NEW_WINDOW = windowStore.get()
-
-const asJson = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T
-const shown = (): LabView => shownLab(windowStore.get())
-
-let disconnect = (): void => undefined
-
-/** Opens a new window on a lab, as a reload does. */
-function openWindow(lab: Lab): void {
-  disconnect()
-  windowStore.update(() => NEW_WINDOW)
-  disconnect = connect({
-    kind: 'browser',
-    call: async (command, request) => asJson(await send(lab, command, request)),
-    subscribe: (onUpdate) => lab.subscribe((update) => onUpdate(asJson(update))),
-    resync: () => undefined
-  } as LabConnection)
-  onTestFinished(() => disconnect())
-}
-
-async function startedLab(count: number, seed = 1): Promise<VirtualLab> {
-  const lab = new VirtualLab({ seed, settingsFile: withReplicas(inMemorySettings(), 3) })
-  onTestFinished(() => lab.close())
-  await ok(lab, 'lab.start', { count, sampleKeys: 20 })
-  await settled(lab, count)
-  return lab
-}
 
 /** What the panels read from a view. */
 function panelsOf(view: LabView) {
@@ -120,12 +86,7 @@ async function play(lab: VirtualLab, random: SimRandom): Promise<number[]> {
 test.each(SEEDS)('the panels read the same in all five views, seed %i', async (seed) => {
   const random = new SimRandom(`${seed}/views`)
   const lab = new VirtualLab({ seed, settingsFile: withReplicas(inMemorySettings(), 3) })
-  const settingsFolder = mkdtempSync(join(tmpdir(), 'torus-views-'))
-  const later = createLab({ connect: (options) => new InlineHost(options), protoDir: PROTO_DIR, settingsFolder })
-  onTestFinished(async () => {
-    await Promise.all([lab.close(), later.close()])
-    rmSync(settingsFolder, { recursive: true })
-  })
+  onTestFinished(() => lab.close())
   /** What a window that was open all along showed after each batch. */
   const seen: LabView[] = []
   lab.subscribe((update) => seen.push(applyUpdate(seen.at(-1) ?? EMPTY_LAB, asJson(update), 0).view))
@@ -136,15 +97,7 @@ test.each(SEEDS)('the panels read the same in all five views, seed %i', async (s
   await lab.time.pass(1100 - (lab.model.atMs() % 1000))
   await ok(lab, 'key.put', { key: 'last', value: VALUE })
   await lab.time.pass(100)
-  const { text } = await ok(lab, 'record.export', { format: 'snapshot' })
-  const saving = new SavedRecordings(
-    join(settingsFolder, 'record'),
-    lab.model,
-    lab.model.startedAt,
-    async () => undefined
-  )
-  await saving.setSaving(true)
-  await saving.setSaving(false)
+  const stored = await storedViews(lab)
 
   openWindow(lab)
   const live = seen.at(-1)!
@@ -169,11 +122,10 @@ test.each(SEEDS)('the panels read the same in all five views, seed %i', async (s
   }
   await expectLiveAndRewound('after a reload')
 
-  openWindow(later)
-  await openSnapshotText('exported', text)
-  await expectLiveAndRewound('an exported file')
-  await openSavedRun((await ok(later, 'record.kept', {})).runs[0]!.run, 'saved')
-  await expectLiveAndRewound('a saved run')
+  for (const [name, open] of stored) {
+    await open()
+    await expectLiveAndRewound(name)
+  }
 })
 
 test('a moment lists its requests after a thousand later ones, on a ring of one node', async () => {

@@ -11,7 +11,7 @@ import { ok, PROTO_DIR, settled, virtualLab } from '../../src/main/lab/test/test
 import { historyOf } from '../../src/renderer/features/inspector/explain/key-history'
 import type { Recorded } from '../../src/shared/model/events'
 import { paddingIn } from '../../src/shared/model/padding'
-import { eventsOfNewestRing } from '../../src/shared/model/ring-starts'
+import { eventsOfRing } from '../../src/shared/model/ring-start'
 import { type Id, nodeLabel } from '../../src/shared/ring/ids'
 import { summaryCaption } from '../../src/shared/summary/caption'
 import { NO_SUMMARIES, summariesAfter, summariesOfTail } from '../../src/shared/summary/fold'
@@ -22,7 +22,7 @@ const put = (lab: Lab) => ok(lab, 'key.put', { key: KEY, value: { encoding: 'utf
 
 function logOf(lab: Lab): readonly Recorded[] {
   lab.model.flush()
-  return eventsOfNewestRing(lab.model.record.timeline(5000).events)
+  return eventsOfRing(lab.model.record.timeline(5000).events, lab.model.state().ring)
 }
 
 const captionsOf = (lab: Lab): string[] =>
@@ -80,7 +80,10 @@ describe('a ring with a data folder', () => {
     const lab = await saved.reopen()
     await settled(lab, 4)
     expect(captionsOf(lab)).toEqual([])
-    expect(summariesOfTail(logOf(lab).slice(3)).all, 'a log that has dropped the start').toEqual([])
+    expect(
+      summariesOfTail(logOf(lab).slice(3), lab.model.state().ring, []).all,
+      'a log that has dropped the start'
+    ).toEqual([])
     await expectReadFromDisk(lab, holders)
     await expectReadFromDisk(lab, holders, [])
   })
@@ -101,7 +104,7 @@ describe('a ring with a data folder', () => {
     const { node } = await ok(lab, 'node.add', {})
     await settled(lab, 5)
     expect(captionsOf(lab)).toEqual([`${nodeLabel(node.id)} joined.`])
-    expect(summariesOfTail(logOf(lab).slice(3)).all).toHaveLength(1)
+    expect(summariesOfTail(logOf(lab).slice(3), lab.model.state().ring, []).all).toHaveLength(1)
   })
 
   test('says that a restarted node read its copy from disk', async () => {

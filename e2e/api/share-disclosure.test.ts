@@ -45,7 +45,7 @@ function validRequests(lab: Lab, events: Recorded[]): Partial<Record<CommandName
     'events.page': { limit: 2000 },
     'record.info': {},
     'record.requests': {},
-    'record.tape': { events: 5000 },
+    'record.tape': { events: 5000, marks: 2000 },
     'record.moment': { atMs: lab.model.atMs(), events: 5000 },
     'record.batches': { afterMs: 0, toMs: lab.model.atMs() },
     'record.trace': { seq: events.filter(({ type }) => type === 'node-state').at(-1)?.seq, effects: true },

@@ -36,6 +36,7 @@ function requestsAbout({ lookup, trace, atMs }: LookupView, seq: number): [strin
     ['events.page', { beforeSeq: seq + 1 }],
     ['record.info', {}],
     ['record.tape', { events: 5000 }],
+    ['record.tape', { marks: 2000 }],
     ['record.moment', { atMs }],
     ['record.moment', { seq, events: 5000 }],
     ['record.batches', { afterMs: 0, toMs: atMs + 1000 }],

@@ -6,7 +6,7 @@
 import type { Recorded } from '../../shared/model/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/model/lab-state'
-import { NO_RING_STARTS, ringStartsAfter } from '../../shared/model/ring-starts'
+import { decodeOlderRing, derivedAfter, type DerivedRing, NOTHING_DERIVED } from '../../shared/model/older-rings'
 import { MAX_RECORDING_BYTES } from '../../shared/ring/limits'
 import type { LabState } from '../../shared/model/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
@@ -50,7 +50,8 @@ export class Recording {
   #bytes = 0
   #rpcs = 0
   readonly #timeline: TimelineWriter
-  #ringStarts = NO_RING_STARTS
+  /** For each block from a file, what the events before it tell of the ring. */
+  readonly #derived = new Map<BlockPiece, DerivedRing>()
   /** Number of the next call. */
   #nextCall = 1
   /** The thinning in progress. Blocks are thinned one at a time, in the background. */
@@ -79,9 +80,11 @@ export class Recording {
     recording.#blocks = blocks
     recording.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
     recording.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
-    for (const { timeline } of parts) {
+    let derived = NOTHING_DERIVED
+    for (const [i, { timeline }] of parts.entries()) {
       recording.#timeline.join(timeline)
-      recording.#ringStarts = ringStartsAfter(recording.#ringStarts, timeline.events)
+      recording.#derived.set(blocks[i] as Block, derived)
+      derived = derivedAfter(derived, timeline.events)
     }
     recording.#state = recording.at(Infinity).state
     return recording
@@ -131,7 +134,6 @@ export class Recording {
     this.#sink?.add(text, calls)
     this.#state = foldBatch(this.#state, batch)
     this.#timeline.add(batch)
-    this.#ringStarts = ringStartsAfter(this.#ringStarts, batch.events)
     for (const columns of calls) this.#rpcs += columns.atMs.length
   }
 
@@ -176,19 +178,14 @@ export class Recording {
     this.#blocks.shift()
   }
 
-  /** The timeline, with the last `events` events. */
-  timeline(events: number): Timeline {
-    return this.#timeline.read(events)
+  /** The timeline, with the last `events` events, and the last `marks` marks of each kind. */
+  timeline(events: number, marks = 0): Timeline {
+    return this.#timeline.read(events, marks)
   }
 
   /** The `lookup` events of the last requests before event `beforeSeq`, oldest first. */
   requests(beforeSeq?: number): Recorded[] {
     return this.#timeline.requests(beforeSeq)
-  }
-
-  /** When the ring of the moment `atMs` began; undefined if no reset or restore before it is recorded. */
-  ringStartMs(atMs: number): number | undefined {
-    return this.#ringStarts.events.filter((event) => event.atMs <= atMs).at(-1)?.atMs
   }
 
   get info(): RecordingInfo {
@@ -253,6 +250,7 @@ export class Recording {
     const known = this.#opened.find((one) => one.piece === piece && one.lastSeq === lastSeq && one.toMs === toMs)
     if (known !== undefined) return known.opened
     const opened = piece.open()
+    decodeOlderRing(opened.checkpoint, opened.batches, this.#derived.get(piece) ?? NOTHING_DERIVED)
     this.#opened = [{ piece, lastSeq, toMs, opened }, ...this.#opened.filter((one) => one.piece !== piece)].slice(
       0,
       OPENED

@@ -3,13 +3,16 @@ import { type Recorded, TRAFFIC_TYPES } from '../../shared/model/events'
 import type { LoadView } from '../../shared/model/types'
 import type { SecondSample, Timeline, WriteSample } from '../../shared/recording/types'
 import { joinedWrites, writesAfter } from '../../shared/recording/writes'
-import { MAX_LISTED_REQUESTS, MAX_RECORDED_REQUESTS } from '../../shared/ring/limits'
+import { isMark, lastMarks, lastRequests } from '../../shared/recording/quotas'
+import { MAX_LISTED_REQUESTS, MAX_LOGGED_EVENTS, MAX_MARKS, MAX_RECORDED_REQUESTS } from '../../shared/ring/limits'
 import type { Batch } from '../../shared/model/schemas/stream'
 
 /** One hour. */
 const MOST_SECONDS = 3600
-/** As many events as a window shows. */
-const MOST_EVENTS = 5000
+
+type Request = Extract<Recorded, { type: 'lookup' }>
+
+const lookupOf = ({ lookup }: Request) => lookup
 
 export class TimelineWriter {
   #load: LoadView
@@ -17,8 +20,9 @@ export class TimelineWriter {
   #lags: Timeline['lags'] = []
   #writes: readonly WriteSample[] = []
   #events: Timeline['events'] = []
-  /** The `lookup` events, which other events must not push out. */
-  #requests: Recorded[] = []
+  /** The marks and the requests, which other events must not push out. */
+  #marks: Recorded[] = []
+  #requests: Request[] = []
 
   /** `load` holds the counters before the first batch. */
   constructor(load: LoadView) {
@@ -28,8 +32,8 @@ export class TimelineWriter {
   add({ atMs, rpcs, droppedPulses, load, events }: Batch): void {
     for (const event of events) if (!TRAFFIC_TYPES.has(event.type)) this.#events.push(event)
     // Trim only occasionally, because trimming copies the array.
-    if (this.#events.length > MOST_EVENTS * 2) this.#events = this.#events.slice(-MOST_EVENTS)
-    this.#addRequests(events)
+    if (this.#events.length > MAX_LOGGED_EVENTS * 2) this.#events = this.#events.slice(-MAX_LOGGED_EVENTS)
+    this.#retain(events)
     this.#writes = writesAfter(this.#writes, events)
     const second = this.#secondOf(atMs)
     second.rpcs += rpcs
@@ -45,8 +49,8 @@ export class TimelineWriter {
 
   /** Appends another timeline. */
   join({ seconds, lags, writes, events }: Timeline): void {
-    this.#events = [...this.#events, ...events].slice(-MOST_EVENTS)
-    this.#addRequests(events)
+    this.#events = [...this.#events, ...events].slice(-MAX_LOGGED_EVENTS)
+    this.#retain(events)
     this.#writes = joinedWrites(this.#writes, writes)
     for (const one of seconds) {
       const second = this.#secondOf(one.atMs)
@@ -55,20 +59,30 @@ export class TimelineWriter {
     this.#lags = [...this.#lags, ...lags].slice(-MOST_SECONDS)
   }
 
-  /** The timeline, with the last `most` events. */
-  read(most = MOST_EVENTS): Timeline {
-    const events = most === 0 ? [] : this.#events.slice(-most)
-    return { seconds: [...this.#seconds], lags: [...this.#lags], writes: [...this.#writes], events }
+  /** The timeline, with the last `most` events, after the older ones among the last `mostMarks` marks of each kind. */
+  read(most = MAX_LOGGED_EVENTS, mostMarks = MAX_MARKS): Timeline {
+    const recent = most === 0 ? [] : this.#events.slice(-most)
+    const older = lastMarks(this.#marks, mostMarks).filter(({ seq }) => seq < (recent[0]?.seq ?? Infinity))
+    const events = [...older, ...recent]
+    return {
+      seconds: this.#seconds.map((second) => ({ ...second })),
+      lags: [...this.#lags],
+      writes: [...this.#writes],
+      events
+    }
   }
 
   /** The `lookup` events of the last requests before event `beforeSeq`, oldest first. */
   requests(beforeSeq = Infinity): Recorded[] {
-    return this.#requests.filter(({ seq }) => seq < beforeSeq).slice(-MAX_LISTED_REQUESTS)
+    const earlier = this.#requests.filter(({ seq }) => seq < beforeSeq)
+    return lastRequests(earlier, MAX_LISTED_REQUESTS, lookupOf)
   }
 
-  #addRequests(events: readonly Recorded[]): void {
-    for (const event of events) if (event.type === 'lookup') this.#requests.push(event)
-    this.#requests.splice(0, this.#requests.length - MAX_RECORDED_REQUESTS)
+  #retain(events: readonly Recorded[]): void {
+    const [marks, requests] = [events.filter(isMark), events.filter((event) => event.type === 'lookup')]
+    if (marks.length > 0) this.#marks = lastMarks([...this.#marks, ...marks], MAX_MARKS)
+    if (requests.length > 0)
+      this.#requests = lastRequests([...this.#requests, ...requests], MAX_RECORDED_REQUESTS, lookupOf)
   }
 
   #secondOf(ms: number): SecondSample {
@@ -86,5 +100,7 @@ export class TimelineWriter {
 export function timelineOf(load: LoadView, batches: readonly Batch[]): Timeline {
   const writer = new TimelineWriter(load)
   for (const batch of batches) writer.add(batch)
-  return writer.read()
+  // Another timeline joins this one, and retains each kind of event by its own quota.
+  const events = batches.flatMap((batch) => batch.events).filter(({ type }) => !TRAFFIC_TYPES.has(type))
+  return { ...writer.read(0, 0), events }
 }

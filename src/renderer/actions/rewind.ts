@@ -28,6 +28,7 @@ let isReading = false
 let seeks: Promise<void> = Promise.resolve()
 /** Incremented on each return to the present, so that replies to earlier requests are ignored. */
 let returns = 0
+let jumps = 0
 /** The playback rate if the user pressed play while a moment was loading; playback then starts there. */
 let playThere: number | null = null
 
@@ -101,7 +102,7 @@ function show(moment: Responses['record.moment'], atMs: number): void {
     const lanesToMs = rewound?.lanesToMs ?? presentMs(state)
     return {
       ...state,
-      rewound: { lab, atMs: shownMs, detail: moment.detail, rate: null, lanesToMs },
+      rewound: { lab, atMs: shownMs, detail: moment.detail, rate: null, lanesToMs, jump: ++jumps },
       shownLookup: null
     }
   })

@@ -37,6 +37,7 @@ type Handlers = { [C in CommandName]?: (request: Request<C>) => Promise<Response
 export class FixtureConnection implements LabConnection {
   readonly kind = 'browser'
   ring: FixtureRing
+  #ringStart = { afterSeq: 0, atMs: 0 }
   /** The ring that is parked until `lab.reopen`. */
   parked: FixtureRing | null = null
   readonly calls: { command: CommandName; request: unknown }[] = []
@@ -97,6 +98,7 @@ export class FixtureConnection implements LabConnection {
       atMs: this.atMs,
       startedAt: Date.UTC(2026, 0, 31, 14, 25, 1),
       version: '0.1.0',
+      ring: this.#ringStart,
       settings: { successors: ring.successors, stabilizeIntervalMs: 2000, bits: BITS },
       clock: this.clock,
       faults: this.faults,
@@ -119,6 +121,7 @@ export class FixtureConnection implements LabConnection {
   #replace(ring: FixtureRing, parked: FixtureRing | null): void {
     this.ring = ring
     this.parked = parked
+    this.#ringStart = { afterSeq: this.seq, atMs: this.atMs }
     this.#listener?.({ kind: 'state', state: this.state() })
   }
 

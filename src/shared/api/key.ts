@@ -24,7 +24,13 @@ export const keyCommands = {
   'key.put': z.object({ from: node.optional(), key, value: bytes, ttlSeconds: ttlSeconds.optional(), consistency }),
   'key.get': z.object({ from: node.optional(), key, consistency }),
   'key.delete': z.object({ from: node.optional(), key, consistency }),
-  'key.lookup': z.object({ from: node.optional(), key: key.optional(), id: id.optional() }),
+  /** `isSample` marks one of many lookups. Samples are retained apart, so that they push out no other request. */
+  'key.lookup': z.object({
+    from: node.optional(),
+    key: key.optional(),
+    id: id.optional(),
+    isSample: z.boolean().optional()
+  }),
   /** Marks these keys on the ring in every window, and names them in narrations. They replace the earlier ones. */
   'key.follow': z.object({ keys: z.array(key).max(MAX_FOLLOWED_KEYS) }),
   'key.list': z.object({

@@ -18,6 +18,7 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     ...state,
     seq: batch.lastSeq,
     atMs: batch.atMs,
+    ring: batch.ring ?? state.ring,
     nodes: foldNodes(state.nodes, batch),
     transfers: foldTransfers(state.transfers, batch.transfers),
     tasks: foldTasks(state.tasks, batch.tasks),

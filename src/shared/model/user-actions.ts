@@ -78,6 +78,8 @@ export type UserEvent = {
   nodes: Id[]
   isDrop?: boolean
   method?: string
+  /** As in LookupView. */
+  isSample?: true
 }
 
 const isUserEvent = (event: { type: string }): event is UserEvent => event.type === 'user'

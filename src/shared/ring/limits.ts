@@ -24,9 +24,15 @@ export const NODES_ALONE = 256
 /** Lab nodes that run in separate processes. */
 export const MAX_PROCESSES = 32
 export const MAX_BULK_KEYS = 100_000
-/** The latest requests that a recording lists, whatever else it has dropped. */
+/** The latest events that the window's log shows, and that a recording returns with its timeline. */
+export const MAX_LOGGED_EVENTS = 5000
+/** The latest marks of each kind that the timeline retains, whatever the log has dropped. */
+export const MAX_MARKS = 2000
+/** The same for a viewer. */
+export const MAX_VIEWER_MARKS = 200
+/** The latest requests that a recording lists, whatever else it has dropped. It lists as many samples besides. */
 export const MAX_RECORDED_REQUESTS = 10_000
-/** Requests in one reply, and in the window's panels. */
+/** Requests in one reply, and in the window's panels, and as many samples besides. */
 export const MAX_LISTED_REQUESTS = 1000
 /** Recorded batches in one reply. */
 export const MAX_RECORD_BATCHES = 2000

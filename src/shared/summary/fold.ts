@@ -7,6 +7,8 @@
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
 import { type Episode, episodeOf, episodesAfter, isAdding, isReset } from '../model/episodes'
 import { type Id, inArc } from '../ring/ids'
+import { endsReopening, eventsOfRing } from '../model/ring-start'
+import type { RingStart } from '../model/schemas/lab'
 import { isIdealLevel } from '../model/settled'
 import type { LookupView } from '../model/types'
 import { afterEvent, type Departure, departureOf } from './departure'
@@ -90,6 +92,8 @@ export interface Summaries {
   readonly reopening: { readonly added: readonly Id[] | null } | null
   /** The nodes that are starting, with the lost keys that their disks have brought back. They have no summary yet. */
   readonly starting: Readonly<Record<Id, number>>
+  /** The first event of a fold that began in the middle of a log. An earlier episode would be counted only in part. */
+  readonly fromSeq?: number
 }
 
 export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [], reopening: null, starting: {} }
@@ -106,9 +110,15 @@ export function summariesAfter(before: Summaries, events: readonly Recorded[]): 
   return events.reduce(after, before)
 }
 
-/** Folds the newest events of a log. A join whose cause they omit may be part of a reopening, so it gets no summary. */
-export function summariesOfTail(events: readonly Recorded[]): Summaries {
-  return summariesAfter(events.some(({ type }) => type === 'node-state') ? REOPENING : NO_SUMMARIES, events)
+/** Folds the newest events of a log, which must all belong to `ring`. `marks` reach further back. */
+export function summariesOfTail(tail: readonly Recorded[], ring: RingStart, marks: readonly Recorded[]): Summaries {
+  const fromSeq = tail[0]?.seq ?? 0
+  const isReopening = ring.reopening !== undefined && fromSeq <= (ring.reopening.endSeq ?? Infinity)
+  const episodes = episodesAfter(
+    [],
+    eventsOfRing(marks, ring).filter(({ seq }) => seq < fromSeq)
+  )
+  return summariesAfter({ ...(isReopening ? REOPENING : NO_SUMMARIES), episodes, fromSeq }, tail)
 }
 
 function after(before: Summaries, event: Recorded): Summaries {
@@ -120,7 +130,15 @@ function after(before: Summaries, event: Recorded): Summaries {
   const all = changed(withReactions(before.all, event), event, { ...before, episodes, served, reopening })
   const isSame = all === before.all && episodes === before.episodes && served === before.served
   if (isSame && reopening === before.reopening && starting === before.starting) return before
-  return { all: all.slice(-MOST), episodes, served, reopening, starting }
+  const isWhole = (one: Summary): boolean => !('episode' in one) || one.episode >= (before.fromSeq ?? 0)
+  return {
+    ...before,
+    all: all.every(isWhole) ? all.slice(-MOST) : all.filter(isWhole),
+    episodes,
+    served,
+    reopening,
+    starting
+  }
 }
 
 function startingAfter(starting: Summaries['starting'], event: Recorded): Summaries['starting'] {
@@ -141,7 +159,7 @@ function finderOf(starting: Summaries['starting'], { node, cause }: EventOf<'key
 
 function reopeningAfter(reopening: Summaries['reopening'], event: Recorded): Summaries['reopening'] {
   if (reopening === null) return null
-  if (event.type === 'health-changed') return event.level === 'none' || event.level === 'starting' ? reopening : null
+  if (endsReopening(event)) return null
   const { added } = reopening
   if (added === null) return isAdding(event) ? { added: [] } : reopening
   return event.type === 'node-state' && event.after === 'starting' ? { added: [...added, event.node] } : reopening

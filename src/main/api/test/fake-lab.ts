@@ -50,6 +50,7 @@ export class FakeLab implements LabApi {
       atMs: 0,
       startedAt: 0,
       version: '0',
+      ring: { afterSeq: 0, atMs: 0 },
       settings: { successors: 8, stabilizeIntervalMs: 2000, bits: 160 },
       clock: { rate: 1, paused: false },
       faults: [],

@@ -3,6 +3,7 @@ import { refused } from '../../../shared/api/connection'
 import { isCommand, parseRequest, type Reply } from '../../../shared/api/contract'
 import { VIEWER_COMMANDS } from '../../../shared/api/viewer'
 import { WALKTHROUGH_COMMAND } from '../../../shared/walkthrough/for-viewers'
+import { MAX_VIEWER_MARKS } from '../../../shared/ring/limits'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { CallLab } from '../../../shared/walkthrough/reader'
 import type { LabApi } from '../../api/lab-api'
@@ -85,11 +86,12 @@ export class Answers {
       return refused('invalid', `not allowed for viewers: ${command}`)
     const parsed = parseRequest(command, request)
     if (!parsed.ok) return parsed
-    const accepted = parsed.request as { of?: string; limit?: number }
+    const accepted = parsed.request as { of?: string; limit?: number; marks?: number }
     // `of` names a file that the presenter has opened.
     if (accepted.of !== undefined) return refused('invalid', 'viewers see only the live recording')
     const most = PAGE_LIMITS[command]
     if (most !== undefined) accepted.limit = Math.min(accepted.limit ?? most, most)
+    if (accepted.marks !== undefined) accepted.marks = Math.min(accepted.marks, MAX_VIEWER_MARKS)
     const reply = await this.#lab.handle(command, parsed.request)
     if (reply.ok) return { ok: true, value: redact(reply.value, this.#disclosure()) }
     return refused(reply.error.code, withoutDetails(reply.error.message))

@@ -24,7 +24,7 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
 
   return {
     'record.info': ({ of }) => recordingOf(of).info,
-    'record.tape': ({ of, events }) => recordingOf(of).timeline(events),
+    'record.tape': ({ of, events, marks }) => recordingOf(of).timeline(events, marks),
     'record.requests': ({ of, beforeSeq }) => ({ events: recordingOf(of).requests(beforeSeq) }),
     'record.kept': () => lab.recordings.saved.view(),
     'record.open': async ({ run }) => {

@@ -102,8 +102,7 @@ export async function keyHistoryAt(
   limit: number
 ): Promise<KeyHistoryView> {
   const history = await source.keys.historyOf(key, pastOf(source, atMs).past, limit)
-  const startMs = source.recording.ringStartMs(atMs)
-  if (startMs === undefined) return history
+  const startMs = source.recording.at(atMs).state.ring.atMs
   // The earlier ring may drop its copies at the very time at which this one begins.
   const areEarlier = history.changes.map((one) => one.atMs < startMs || (one.atMs === startMs && one.did === 'dropped'))
   const first = areEarlier.lastIndexOf(true) + 1

@@ -41,8 +41,8 @@ export function isEmpty(changes: Changes): boolean {
   const { clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load } =
     changes
   const parts = [clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load]
-  const { followed, keyRevision, recordsActions } = changes
-  return lists === 0 && [...parts, followed, keyRevision, recordsActions].every((change) => change === undefined)
+  const { followed, keyRevision, recordsActions, ring } = changes
+  return lists === 0 && [...parts, followed, keyRevision, recordsActions, ring].every((change) => change === undefined)
 }
 
 /** Whether a host's batch can change a list of keys. A key's owner and holders depend on which nodes are live. */

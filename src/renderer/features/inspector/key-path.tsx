@@ -6,7 +6,6 @@ import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { failureMessage } from '../../actions/lab'
 import { computeRoute } from '../../actions/route'
 import { laterOwner } from '../../state/model/ownership'
-import { ringStartMs } from '../../state/model/statistics'
 import { sendRequest } from '../../state/queries/session'
 import { clockTime } from '../../state/text/format'
 import { ownerReason, resultLine } from '../../../shared/wording/lookups'
@@ -25,7 +24,7 @@ export function useOpeningGet(key: string, id: Id): OpeningGet | null {
   const [get, setGet] = useState<OpeningGet | null>(null)
   const isSent = useRef(false)
   const isLive = useWindow((state) => !isPast(state))
-  const isCurrent = useLab((lab) => get !== null && get.atMs >= ringStartMs(lab.nodes))
+  const isCurrent = useLab((lab) => get !== null && get.atMs >= lab.ring.atMs)
   useEffect(() => {
     if (!isLive || isSent.current) return
     const timer = setTimeout(() => {

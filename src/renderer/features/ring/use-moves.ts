@@ -3,7 +3,7 @@ import { idSpace, turnOf } from '../../../shared/ring/ids'
 import type { TransferView } from '../../../shared/model/types'
 import { useIsRaftView } from '../../state/window/use-raft-view'
 import { useIsSlow } from '../../state/stage/slow-motion'
-import { isPast as isPastShown, shallowEqual, useLab, useWindow } from '../../state/window/lab'
+import { shallowEqual, shownScene, useLab, useWindow } from '../../state/window/lab'
 import type { MovingArc } from '../../picture/figure/ring-model'
 import { type Move, MoveBoard } from './motion/move-board'
 
@@ -24,17 +24,14 @@ export function useMoves(still: boolean): ShownMoves {
   const isSlow = useIsSlow()
   const transfers = useLab((lab) => (isRaft ? NO_TRANSFERS : lab.transfers))
   const bits = useLab((lab) => lab.settings.bits)
-  const startedAt = useLab((lab) => lab.startedAt)
   const board = useRef<MoveBoard>(null)
   board.current ??= new MoveBoard()
   const current = board.current
   const [arcs, setArcs] = useState(NO_ARCS)
 
-  const isPast = useWindow(isPastShown)
-  // Do not replay the moves of another ring or another moment.
-  useEffect(() => () => current.clear(), [startedAt, isPast, isRaft, current])
+  const scene = `${useWindow(shownScene)} ${isRaft}`
   useEffect(() => {
-    current.take(transfers, performance.now())
+    current.take(transfers, performance.now(), scene)
     let frame = 0
     let timer: ReturnType<typeof setTimeout> | undefined
     const step = (): void => {
@@ -52,7 +49,7 @@ export function useMoves(still: boolean): ShownMoves {
       cancelAnimationFrame(frame)
       clearTimeout(timer)
     }
-  }, [transfers, current, bits, still, isSlow])
+  }, [transfers, scene, current, bits, still, isSlow])
   const shown = useMemo(
     () => (isSlow ? arcs.filter((arc) => arc.isHandedOver).map((arc) => ({ ...arc, hasMessages: true })) : arcs),
     [arcs, isSlow]

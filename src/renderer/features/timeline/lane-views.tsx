@@ -5,7 +5,7 @@ import type { Episode } from '../../../shared/model/episodes'
 import { plural } from '../../../shared/util/words'
 import { NodeGlyphShape, STATUS_TONE } from '../../widgets/glyphs/node-glyph'
 import { useMedia } from '../../state/window/use-media'
-import { useSession } from '../../state/window/lab'
+import { shallowEqual, useSession } from '../../state/window/lab'
 import { RATE_BUCKET_MS } from '../../state/model/lab-view'
 import {
   downSteps,
@@ -222,7 +222,8 @@ export function HealthLane(
   props: LaneProps & { spans: readonly HealthSpan[]; losses: readonly LossMark[]; nowMs: number }
 ) {
   const { spans, losses, nowMs, ...lane } = props
-  const placed = healthSpans(spans, lane.scale, nowMs)
+  const clock = useSession(({ clock, clockLag }) => ({ clock, clockLag }), shallowEqual)
+  const placed = healthSpans(spans, lane.scale, nowMs, clock)
   const lost = lossMarks(losses, placed, lane.scale)
   const details = lost.map((mark) => `, ${mark.label}`).join('')
   return (

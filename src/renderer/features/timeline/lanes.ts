@@ -1,5 +1,6 @@
 /** Lays out the model on the lanes, in pixels from the start of the session, without overlapping labels. */
 import { type Episode, type EpisodeKind, episodeTitle, isUnderway } from '../../../shared/model/episodes'
+import { type NodeClock, nodeMsBetween } from '../../../shared/model/node-clock'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import type { RateSample } from '../../state/model/lab-view'
@@ -133,12 +134,12 @@ export interface PlacedSpan {
   labelSide: 'left' | 'right'
 }
 
-/** Blocks and lines of the Invariants lane. */
-export function healthSpans(spans: readonly HealthSpan[], scale: Scale, nowMs: number): PlacedSpan[] {
+/** Blocks and lines of the Invariants lane. Their durations are on the nodes' clock. */
+export function healthSpans(spans: readonly HealthSpan[], scale: Scale, nowMs: number, clock: NodeClock): PlacedSpan[] {
   const shown = spans.filter(
     (span) => span.level !== 'none' && span.fromMs <= scale.toMs && (span.toMs ?? nowMs) >= scale.fromMs
   )
-  const placed = shown.map((span, index) => placedSpan(span, shown[index - 1], shown[index + 1], scale, nowMs))
+  const placed = shown.map((span, index) => placedSpan(span, shown[index - 1], shown[index + 1], scale, nowMs, clock))
   return placed.map((span, index) => {
     // If only one label fits between two blocks, keep the later one.
     const later = placed.slice(index + 1).find((other) => other.label !== null)
@@ -156,7 +157,8 @@ function placedSpan(
   before: HealthSpan | undefined,
   after: HealthSpan | undefined,
   scale: Scale,
-  nowMs: number
+  nowMs: number,
+  clock: NodeClock
 ): PlacedSpan {
   const from = Math.max(span.fromMs, scale.fromMs)
   const to = Math.min(span.toMs ?? nowMs, scale.toMs)
@@ -164,7 +166,9 @@ function placedSpan(
   const x = from * scale.pxPerMs
   const width = Math.max(kind === 'ideal' ? 0 : 3, (to - from) * scale.pxPerMs)
   const { fromLagMs = 0, toLagMs = fromLagMs } = span
-  const took = seconds((span.toMs ?? nowMs) - span.fromMs - (toLagMs - fromLagMs))
+  const took = seconds(
+    span.toMs === null ? nodeMsBetween(clock, span.fromMs, nowMs) : span.toMs - span.fromMs - (toLagMs - fromLagMs)
+  )
   const label = span.toMs === null ? `${span.level} ${took}` : span.level === 'healing' ? `healed in ${took}` : null
   const unlabelled = { key: span.fromMs, kind, x, width, label: null, labelX: 0, labelSide: 'right' } as const
   if (kind === 'ideal' || label === null) return unlabelled

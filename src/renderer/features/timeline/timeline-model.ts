@@ -6,8 +6,10 @@ import { type Episode, episodesAfter } from '../../../shared/model/episodes'
 import type { Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
 import type { HealthView, LossCause, NodeState } from '../../../shared/model/types'
+import { lastRequests } from '../../../shared/recording/quotas'
 import type { WriteSample } from '../../../shared/recording/types'
 import { keyBucketOf, MAX_KEY_BUCKETS } from '../../../shared/recording/writes'
+import { MAX_MARKS } from '../../../shared/ring/limits'
 import { actWords } from '../../../shared/wording/events'
 
 /** A user action. */
@@ -15,6 +17,7 @@ export interface UserMark {
   seq: number
   atMs: number
   text: string
+  isSample?: true
 }
 
 /** A node that joined, left or stopped answering. */
@@ -74,8 +77,6 @@ export interface TimelineModel {
   moving: ReadonlyMap<string, number>
 }
 
-export const MAX_MARKS = 2_000
-
 export const EMPTY_MODEL: TimelineModel = {
   lastSeq: 0,
   firstSeq: Number.POSITIVE_INFINITY,
@@ -107,7 +108,7 @@ export function extended(model: TimelineModel, events: readonly Recorded[]): Tim
   return {
     lastSeq: last.seq,
     firstSeq: Math.min(model.firstSeq, fresh[0]?.seq ?? last.seq),
-    user: [...model.user, ...draft.user].slice(-MAX_MARKS),
+    user: lastRequests([...model.user, ...draft.user], MAX_MARKS, (mark) => mark),
     members: [...model.members, ...draft.members].slice(-MAX_MARKS),
     episodes: episodesAfter(model.episodes, fresh),
     health: draft.health.slice(-MAX_MARKS),
@@ -132,7 +133,7 @@ function note(draft: Draft, event: Recorded): void {
   const { seq, atMs } = event
   switch (event.type) {
     case 'user':
-      draft.user.push({ seq, atMs, text: actWords(event.text) })
+      draft.user.push({ seq, atMs, text: actWords(event.text), ...(event.isSample && { isSample: true }) })
       break
     case 'node-state':
       draft.members.push({ seq, atMs, node: event.node, before: event.before, after: event.after })

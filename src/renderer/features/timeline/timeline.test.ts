@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { LabEvent, Recorded } from '../../../shared/model/events'
 import { writesAfter } from '../../../shared/recording/writes'
-import { downSteps, EMPTY_MODEL, extended, MAX_MARKS, withWrites } from './timeline-model'
+import { MAX_MARKS } from '../../../shared/ring/limits'
+import { downSteps, EMPTY_MODEL, extended, withWrites } from './timeline-model'
 import {
   faultSpans,
   healthSpans,
@@ -41,6 +42,7 @@ const transfer = (atMs: number, moved: number, phase: 'started' | 'progress' | '
     tookMs: 0
   })
 
+const CLOCK = { clock: { rate: 1, paused: false } }
 const scale: Scale = { fromMs: 0, toMs: 60_000, pxPerMs: 0.02, liveMs: 60_000 }
 
 describe('the timeline model', () => {
@@ -54,7 +56,7 @@ describe('the timeline model', () => {
   test('healing is timed from the end of a partition, as in the caption', () => {
     const cut = at(1000, { type: 'health-changed', level: 'healing', sentence: '', broken: [], sides: [['a'], ['b']] })
     const { health: spans } = extended(EMPTY_MODEL, [cut, health(34_800, 'healing'), health(36_700, 'ideal')])
-    expect(healthSpans(spans, scale, 60_000).map(({ label }) => label)).toEqual([null, 'healed in 1.9 s', null])
+    expect(healthSpans(spans, scale, 60_000, CLOCK).map(({ label }) => label)).toEqual([null, 'healed in 1.9 s', null])
   })
 
   test('the time to heal does not include a pause or slow motion', () => {
@@ -62,7 +64,16 @@ describe('the timeline model', () => {
       { ...health(10_000, 'healing'), lagMs: 4000 },
       { ...health(35_000, 'ideal'), lagMs: 28_200 }
     ]
-    expect(healthSpans(extended(EMPTY_MODEL, events).health, scale, 60_000)[0]?.label).toBe('healed in 0.8 s')
+    expect(healthSpans(extended(EMPTY_MODEL, events).health, scale, 60_000, CLOCK)[0]?.label).toBe('healed in 0.8 s')
+  })
+
+  test('a running repair is timed on the same clock', () => {
+    const { health: spans } = extended(EMPTY_MODEL, [health(0, 'ideal'), health(30_000, 'healing')])
+    const clockLag = [
+      { atMs: 30_000, lagMs: 0 },
+      { atMs: 45_600, lagMs: 15_400 }
+    ]
+    expect(healthSpans(spans, scale, 45_600, { ...CLOCK, clockLag })[1]?.label).toBe('healing 0.2 s')
   })
 
   test('the keys of a hung node are not called lost', () => {
@@ -100,7 +111,7 @@ describe('the timeline model', () => {
       ['healing', 10_000],
       ['ideal', null]
     ])
-    const placed = healthSpans(spans, scale, 40_000)
+    const placed = healthSpans(spans, scale, 40_000, CLOCK)
     expect(lossMarks(losses, placed, scale)).toEqual([
       { key: losses[0]?.seq, x: expect.closeTo(180.2), label: '814 keys lost', side: 'left' }
     ])
@@ -202,7 +213,7 @@ describe('lanes', () => {
       health(18_300, 'ideal'),
       health(50_000, 'healing')
     ])
-    const placed = healthSpans(spans, scale, 50_800)
+    const placed = healthSpans(spans, scale, 50_800, CLOCK)
     expect(placed.map(({ kind, label }) => [kind, label])).toEqual([
       ['ideal', null],
       ['healing', 'healed in 8.3 s'],
@@ -220,7 +231,7 @@ describe('lanes', () => {
       health(40_300, 'ideal'),
       health(49_000, 'healing')
     ])
-    const labels = healthSpans(spans, scale, 49_400).flatMap((span) => span.label ?? [])
+    const labels = healthSpans(spans, scale, 49_400, CLOCK).flatMap((span) => span.label ?? [])
     expect(labels).toEqual(['healing 0.4 s'])
   })
 

@@ -42,11 +42,11 @@ function listen(): () => void {
 
 function grown(before: ModelState): ModelState {
   const state = windowStore.get()
-  const { events, writes, startedAt } = sessionLab(state)
-  const source = `${state.snapshot === null ? 'live' : 'file'} ${startedAt}`
-  const again = before.source !== source || (events[0]?.seq ?? Infinity) < before.model.firstSeq
+  const { marks, timelineReads, writes, startedAt } = sessionLab(state)
+  const source = `${state.snapshot?.fileName ?? ''} ${startedAt} ${timelineReads}`
+  const again = before.source !== source
   const base = again ? EMPTY_MODEL : before.model
-  const folded = extended(base, events.slice(firstAfter(events, base.lastSeq)))
+  const folded = extended(base, marks.slice(firstAfter(marks, base.lastSeq)))
   const model = again || writes !== before.writes ? withWrites(folded, writes) : folded
   return model === before.model ? before : { source, writes, model }
 }

@@ -19,7 +19,7 @@ export async function lookUpMany(onDone: (done: number) => void): Promise<void> 
   const worker = async (): Promise<void> => {
     while (begun < LOOKUPS && refused === null) {
       const from = running[begun++ % running.length]
-      const request = { id: randomId(live.settings.bits), ...(from === undefined ? {} : { from }) }
+      const request = { id: randomId(live.settings.bits), isSample: true, ...(from === undefined ? {} : { from }) }
       // Only the start is the user's action. The other lookups must not close a fork or a replay that was opened since.
       const answer = await sendRequest('key.lookup', request, { isSilent: begun > 1 })
       // An unanswered lookup is a valid result, but a refusal would only repeat.

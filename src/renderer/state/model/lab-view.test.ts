@@ -4,7 +4,9 @@ import type { NodeView } from '../../../shared/model/types'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import { FixtureConnection } from '../../test/fixture-connection'
 import { picturedRing } from '../../test/fixture-ring'
-import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTimeline } from './lab-view'
+import { applyUpdate, backfilled, EMPTY_LAB, MAX_TRAFFIC, type LabView } from './lab-view'
+import { withTimeline } from './with-timeline'
+import { MAX_LOGGED_EVENTS } from '../../../shared/ring/limits'
 
 const connection = new FixtureConnection(await picturedRing(4, 20))
 const start = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...connection.state(), seq: 10, atMs: 1_000 } }, 5).view
@@ -125,10 +127,10 @@ describe('a batch', () => {
   })
 
   it('keeps events within their bounds', () => {
-    const many = Array.from({ length: MAX_EVENTS + 50 }, (_, i) => user(11 + i))
+    const many = Array.from({ length: MAX_LOGGED_EVENTS + 50 }, (_, i) => user(11 + i))
     const noisy = Array.from({ length: MAX_TRAFFIC + 50 }, (_, i) => rpc(11 + many.length + i))
     const { view } = applyUpdate(start, batch([...many, ...noisy]), 6)
-    expect(view.events).toHaveLength(MAX_EVENTS)
+    expect(view.events).toHaveLength(MAX_LOGGED_EVENTS)
     expect(view.events.at(-1)?.seq).toBe(10 + many.length)
     expect(view.traffic).toHaveLength(MAX_TRAFFIC)
   })
@@ -185,16 +187,21 @@ describe('backfilled history', () => {
   })
 })
 
-it('merges samples from before the subscription, and keeps its own seconds', () => {
+it('merges samples from before the subscription, and completes the seconds that it counted in part', () => {
   const second = (atMs: number, rpcs: number) => ({ atMs, rpcs, requests: 0, bytes: 0, dropped: 0 })
-  const view = { ...EMPTY_LAB, seconds: [second(2000, 7)], rateOpen: { atMs: 1500, rpcs: 0 } }
+  const view = {
+    ...EMPTY_LAB,
+    seconds: [second(2000, 7), second(3000, 5)],
+    secondOpen: second(4000, 0),
+    rateOpen: { atMs: 1500, rpcs: 0 }
+  }
   const filled = withTimeline(view, {
-    seconds: [second(0, 4), second(1000, 8), second(2000, 9)],
+    seconds: [second(0, 4), second(1000, 8), second(2000, 9), second(3000, 2)],
     lags: [],
     writes: [],
     events: []
   })
-  expect(filled.seconds.map(({ rpcs }) => rpcs)).toEqual([4, 8, 7])
+  expect(filled.seconds.map(({ rpcs }) => rpcs)).toEqual([4, 8, 9, 5])
   expect(filled.rates.map(({ atMs, rpcs }) => [atMs, rpcs])).toEqual(
     [0, 250, 500, 750, 1000, 1250].map((atMs) => [atMs, atMs < 1000 ? 1 : 2])
   )

@@ -1,15 +1,16 @@
 /** The window's copy of the lab state, and the pure reducer that applies updates to it. */
 import { TRAFFIC_TYPES, type Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
-import { MAX_LISTED_REQUESTS } from '../../../shared/ring/limits'
+import { MAX_LISTED_REQUESTS, MAX_LOGGED_EVENTS, MAX_MARKS } from '../../../shared/ring/limits'
 import { foldBatch, inRingOrder } from '../../../shared/model/lab-state'
-import type { SecondSample, Timeline, WriteSample } from '../../../shared/recording/types'
-import { joinedWrites, writesAfter } from '../../../shared/recording/writes'
+import { FIRST_RING } from '../../../shared/model/ring-start'
+import { isMark, lastMarks, lastRequests } from '../../../shared/recording/quotas'
+import type { SecondSample, WriteSample } from '../../../shared/recording/types'
+import { writesAfter } from '../../../shared/recording/writes'
 import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../../shared/model/types'
 import type { Update, Batch } from '../../../shared/model/schemas/stream'
 
 /** Limits on the history that the window retains. */
-export const MAX_EVENTS = 5_000
 export const MAX_TRAFFIC = 1_500
 export const MAX_RATES = 14_400
 export const MAX_NODE_RATES = 60
@@ -43,6 +44,10 @@ export interface LabView extends LabState {
   byId: ReadonlyMap<Id, NodeView>
   /** All events except traffic, oldest first. */
   events: readonly Recorded[]
+  /** The events that the timeline draws, oldest first. They reach further back than the log. */
+  marks: readonly Recorded[]
+  /** How often the lab's timeline has been merged in. Whatever was folded from events before then may lack some. */
+  timelineReads: number
   /** Recent RPC, record and stabilization events, oldest first. */
   traffic: readonly Recorded[]
   /** Completed requests, oldest first. */
@@ -64,6 +69,9 @@ export interface LabView extends LabState {
   gaps: readonly Gap[]
 }
 
+/** A second in which nothing happened. */
+export const idleSecond = (atMs: number): SecondSample => ({ atMs, rpcs: 0, requests: 0, bytes: 0, dropped: 0 })
+
 /** The view before any state has arrived. */
 export const EMPTY_LAB: LabView = {
   loaded: false,
@@ -72,6 +80,7 @@ export const EMPTY_LAB: LabView = {
   atMs: 0,
   startedAt: 0,
   version: '',
+  ring: FIRST_RING,
   settings: { successors: 8, stabilizeIntervalMs: 2000, bits: 160 },
   clock: { rate: 1, paused: false },
   faults: [],
@@ -100,12 +109,14 @@ export const EMPTY_LAB: LabView = {
   density: [],
   load: { bytes: 0, requests: 0, lag: null },
   events: [],
+  marks: [],
+  timelineReads: 0,
   traffic: [],
   lookups: [],
   rates: [],
   rateOpen: { atMs: 0, rpcs: 0 },
   seconds: [],
-  secondOpen: { atMs: 0, rpcs: 0, requests: 0, bytes: 0, dropped: 0 },
+  secondOpen: idleSecond(0),
   writes: [],
   lags: [],
   nodeRates: new Map(),
@@ -145,8 +156,11 @@ function applyState(view: LabView, state: LabState, nowMs: number): Applied {
       loaded: true,
       receivedAtMs: nowMs,
       ...placed(state.nodes),
-      secondOpen: sameLab ? past.secondOpen : { ...past.secondOpen, atMs: secondOf(state.atMs) },
-      rateOpen: sameLab ? past.rateOpen : { atMs: bucketOf(state.atMs), rpcs: 0 },
+      // The next batch would take the time that the window has missed for idle.
+      ...((lost || !sameLab) && {
+        secondOpen: idleSecond(secondOf(state.atMs)),
+        rateOpen: { atMs: bucketOf(state.atMs), rpcs: 0 }
+      }),
       gaps: lost ? bounded(past.gaps, [gap], 20) : past.gaps
     },
     fresh: [],
@@ -165,9 +179,10 @@ function applyBatch(view: LabView, batch: Batch, nowMs: number): Applied {
     ...state,
     receivedAtMs: nowMs,
     byId: state.nodes === view.nodes ? view.byId : indexed(state.nodes),
-    events: bounded(view.events, log, MAX_EVENTS),
+    events: bounded(view.events, log, MAX_LOGGED_EVENTS),
     traffic: traffic.length === 0 ? view.traffic : recentTraffic([...view.traffic, ...traffic]),
-    lookups: bounded(view.lookups, log.flatMap(lookupOf), MAX_LISTED_REQUESTS),
+    marks: merged(view.marks, log.filter(isMark), recentMarks),
+    lookups: merged(view.lookups, log.flatMap(lookupOf), recentRequests),
     writes: writesAfter(view.writes, traffic),
     ...countRates(view, batch),
     ...countSeconds(view, batch),
@@ -183,10 +198,10 @@ export function backfilled(view: LabView, recorded: readonly Recorded[]): LabVie
   const log = merged(
     view.events,
     recorded.filter((event) => !isTraffic(event)),
-    (all) => all.slice(-MAX_EVENTS)
+    (all) => all.slice(-MAX_LOGGED_EVENTS)
   )
   return {
-    ...withRequests(view, recorded),
+    ...withMarks(withRequests(view, recorded), recorded),
     events: log,
     traffic: merged(view.traffic, recorded.filter(isTraffic), recentTraffic)
   }
@@ -194,32 +209,17 @@ export function backfilled(view: LabView, recorded: readonly Recorded[]): LabVie
 
 /** Merges in the requests among `recorded`. They reach further back than the log. Pure. */
 export function withRequests(view: LabView, recorded: readonly Recorded[]): LabView {
-  const lookups = merged(view.lookups, recorded.flatMap(lookupOf), (all) => all.slice(-MAX_LISTED_REQUESTS))
+  const lookups = merged(view.lookups, recorded.flatMap(lookupOf), recentRequests)
   return { ...view, lookups }
 }
 
-/** Merges in samples that predate the subscription, and keeps the seconds that the view counted itself. Pure. */
-export function withTimeline(before: LabView, { seconds, lags, writes, events }: Timeline): LabView {
-  const view = backfilled(before, events)
-  const countedMs = view.seconds[0]?.atMs ?? view.secondOpen.atMs
-  const ratedMs = view.rates[0]?.atMs ?? view.rateOpen.atMs
-  const perSecond = 1000 / RATE_BUCKET_MS
-  const rates = seconds.flatMap(({ atMs, rpcs }) =>
-    Array.from({ length: perSecond }, (_, i) => ({ atMs: atMs + i * RATE_BUCKET_MS, rpcs: rpcs / perSecond }))
-  )
-  const isBefore =
-    (ms: number) =>
-    ({ atMs }: { atMs: number }): boolean =>
-      atMs < ms
-  return {
-    ...view,
-    seconds: [...seconds.filter(isBefore(countedMs)), ...view.seconds].slice(-MAX_SECONDS),
-    lags: [...lags.filter(isBefore(view.lags[0]?.atMs ?? Infinity)), ...view.lags].slice(-MAX_SECONDS),
-    // Both may have counted the same writes.
-    writes: joinedWrites(writes, view.writes, Math.max),
-    rates: [...rates.filter(isBefore(ratedMs)), ...view.rates].slice(-MAX_RATES)
-  }
+/** Merges in the marks among `recorded`, without adding them to the log. Pure. */
+export function withMarks(view: LabView, recorded: readonly Recorded[]): LabView {
+  return { ...view, marks: merged(view.marks, recorded.filter(isMark), recentMarks) }
 }
+
+const recentMarks = (all: readonly Recorded[]) => lastMarks(all, MAX_MARKS)
+const recentRequests = (all: readonly LoggedLookup[]) => lastRequests(all, MAX_LISTED_REQUESTS, (one) => one)
 
 /** The latest traffic, and the latest calls of requests and loads, which maintenance would push out within a minute or two. */
 function recentTraffic(all: readonly Recorded[]): readonly Recorded[] {
@@ -234,6 +234,9 @@ function merged<T extends { seq: number }>(
   more: readonly T[],
   trim: (all: readonly T[]) => readonly T[]
 ): readonly T[] {
+  if (more.length === 0) return have
+  // A batch only appends.
+  if ((more[0]?.seq ?? 0) > (have.at(-1)?.seq ?? Infinity)) return trim([...have, ...more])
   const known = new Set(have.map((event) => event.seq))
   const added = more.filter((event) => !known.has(event.seq))
   if (added.length === 0) return have
@@ -326,8 +329,7 @@ function countSeconds(view: LabView, batch: Batch): Pick<LabView, 'seconds' | 's
       }
     }
   const closed = [open]
-  for (let at = open.atMs + 1000; at < second && closed.length < MAX_SECONDS; at += 1000)
-    closed.push({ atMs: at, rpcs: 0, requests: 0, bytes: 0, dropped: 0 })
+  for (let at = open.atMs + 1000; at < second && closed.length < MAX_SECONDS; at += 1000) closed.push(idleSecond(at))
   return { lags, seconds: bounded(view.seconds, closed, MAX_SECONDS), secondOpen: { atMs: second, ...more } }
 }
 

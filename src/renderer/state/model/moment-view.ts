@@ -9,7 +9,11 @@ export function momentView(moment: Responses['record.moment'], live: LabView, no
   const isThen = (one: { atMs: number }): boolean => one.atMs <= atMs
   const isEarlier = (one: { seq: number }): boolean => one.seq <= seq
   // A busy ring logs hundreds of calls a second, so the live log goes further back than the moment's events.
-  const history = { events: live.events.filter(isEarlier), lookups: live.lookups.filter(isEarlier) }
+  const history = {
+    events: live.events.filter(isEarlier),
+    marks: live.marks.filter(isEarlier),
+    lookups: live.lookups.filter(isEarlier)
+  }
   return {
     ...backfilled({ ...view, ...history }, moment.events),
     rates: live.rates.filter(isThen),

@@ -6,7 +6,8 @@ import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import { isSpacedOut, MAX_SPACED } from '../../../shared/ring/spacing'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count } from '../../../shared/util/words'
-import { hasEnded } from './members'
+import type { RingStart } from '../../../shared/model/schemas/lab'
+import { idleSecond, type LoggedLookup } from './lab-view'
 
 export interface Bar {
   label: string
@@ -15,20 +16,9 @@ export interface Bar {
   expected?: number
 }
 
-/**
- * The lab time at which the oldest member of the ring started. The log outlives a ring, and a request from before that
- * time was served by other nodes.
- */
-export function ringStartMs(nodes: readonly NodeView[]): number {
-  const up = nodes.filter((node) => !hasEnded(node))
-  return Math.min(...(up.length > 0 ? up : nodes).map(({ startedAtMs }) => startedAtMs))
-}
-
-/** The requests of the ring that has these nodes, without those of earlier rings. */
-export function ringLookups(lookups: readonly LookupView[], nodes: readonly NodeView[]): LookupView[] {
-  const sinceMs = ringStartMs(nodes)
-  return lookups.filter(({ atMs }) => atMs >= sinceMs)
-}
+/** The requests of a ring, without those of earlier rings. */
+export const ringLookups = (lookups: readonly LoggedLookup[], { afterSeq }: RingStart): LookupView[] =>
+  lookups.filter(({ seq }) => seq > afterSeq)
 
 /** Lookups by hop count, from 0 to the highest seen. */
 export function hopHistogram(lookups: readonly LookupView[]): Bar[] {
@@ -84,8 +74,7 @@ export function lastSeconds(seconds: readonly SecondSample[], nowMs: number, mos
   const over = Math.max(0, Math.ceil((nowMs - first.atMs) / 1000) - most)
   const from = first.atMs + over * 1000
   const shown: SecondSample[] = []
-  for (let at = from; at < nowMs; at += 1000)
-    shown.push(known.get(at) ?? { atMs: at, rpcs: 0, requests: 0, bytes: 0, dropped: 0 })
+  for (let at = from; at < nowMs; at += 1000) shown.push(known.get(at) ?? idleSecond(at))
   return shown
 }
 

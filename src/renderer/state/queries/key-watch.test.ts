@@ -54,7 +54,7 @@ test('a rewound window reads for each moment, and ignores the live ring', async 
   const rewind = (atMs: number): void =>
     windowStore.update((state) => ({
       ...state,
-      rewound: { lab: EMPTY_LAB, atMs, detail: 'whole', rate: null, lanesToMs: 9000 }
+      rewound: { lab: EMPTY_LAB, atMs, detail: 'whole', rate: null, lanesToMs: 9000, jump: 1 }
     }))
   rewind(1000)
   const { read, stop } = watchRevision()

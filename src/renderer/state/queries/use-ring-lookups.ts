@@ -4,5 +4,5 @@ import { shallowEqual, useLab } from '../window/lab'
 
 /** The completed requests of the displayed ring, oldest first, without those of earlier rings. */
 export function useRingLookups(): readonly LookupView[] {
-  return useLab((lab) => ringLookups(lab.lookups, lab.nodes), shallowEqual)
+  return useLab((lab) => ringLookups(lab.lookups, lab.ring), shallowEqual)
 }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Recorded } from '../../../shared/model/events'
 import { pictureLookup } from '../../picture/test/pictured'
-import { nodeView } from '../../test/node-view'
 import { afterActions, afterRingChange, afterViewChange } from './scene'
 import { initialWindow, type WindowState } from '../window/window-state'
 import type { UserAction } from '../../../shared/model/user-actions'
@@ -48,23 +47,17 @@ test('the view of a service removes them, except Kademlia’s, which compares pa
   expect(afterViewChange(viewing('raft'), viewing('raft')).shownLookup).toBe(FAILED.shownLookup)
 })
 
-/** A window with a selected and pinned request, on a ring whose nodes started at these times. */
-function pinnedOn(starts: Record<string, number>): WindowState {
-  const nodes = Object.entries(starts).map(([id, startedAtMs]) => nodeView(id, { startedAtMs }))
-  const live = { ...FAILED.live, nodes, byId: new Map(nodes.map((node) => [node.id, node])) }
+/** A window with a selected and pinned request, on a ring that began at this time. */
+function pinnedOn(atMs: number, startedAt = 0): WindowState {
+  const live = { ...FAILED.live, loaded: true, startedAt, ring: { afterSeq: atMs, atMs } }
   return { ...FAILED, live, pinned: FAILED.selection }
 }
 
-test('another ring closes a pinned request, even if it has the same ids or no nodes', () => {
-  for (const next of [pinnedOn({ a: 200, b: 200 }), pinnedOn({})])
-    expect(afterRingChange(pinnedOn({ a: 0, b: 0 }), next)).toMatchObject({
-      selection: null,
-      pinned: null,
-      shownLookup: null
-    })
+test('another ring or another lab closes a pinned request', () => {
+  for (const next of [pinnedOn(200), pinnedOn(0, 1)])
+    expect(afterRingChange(pinnedOn(0), next)).toMatchObject({ selection: null, pinned: null, shownLookup: null })
 })
 
-test('a pinned request outlasts the restart of one node, and the late state of its own ring', () => {
-  for (const next of [pinnedOn({ a: 0, b: 200 }), pinnedOn({ a: 50, b: 50 })])
-    expect(afterRingChange(pinnedOn({ a: 0, b: 0 }), next)).toEqual(next)
+test('a pinned request outlasts any change of its ring, and the late state of that ring', () => {
+  for (const next of [pinnedOn(0), pinnedOn(50)]) expect(afterRingChange(pinnedOn(0), next)).toEqual(next)
 })

@@ -1,6 +1,5 @@
 /** Removes the last request's path, panel and error once the window shows something else. */
 import type { Recorded } from '../../../shared/model/events'
-import type { LabView } from '../model/lab-view'
 import { laterOwner } from '../model/ownership'
 import { isPast, windowStore } from '../window/lab'
 import { shownNarration } from './slow-motion'
@@ -51,12 +50,6 @@ export function afterViewChange(before: WindowState, state: WindowState): Window
   return state.rewound !== null && before.rewound === null ? withoutError(state) : state
 }
 
-/** Whether another ring has replaced the live one: no node has run through the change. */
-function isReplaced(before: LabView, live: LabView): boolean {
-  if (before.nodes === live.nodes || before.nodes.length + live.nodes.length === 0) return false
-  return live.nodes.every(({ id, startedAtMs }) => before.byId.get(id)?.startedAtMs !== startedAtMs)
-}
-
 /** When a request or an event took place. A node or a key has no time: the inspector shows it as it is on the next ring. */
 const timeOf = (shown: Pinned | null): number =>
   shown?.kind === 'lookup' ? shown.lookup.atMs : shown?.kind === 'event' ? shown.event.atMs : Infinity
@@ -67,9 +60,10 @@ const timeOf = (shown: Pinned | null): number =>
  */
 export function afterRingChange(before: WindowState, state: WindowState): WindowState {
   const { live, snapshot, selection, pinned, shownLookup } = state
-  if (snapshot !== null || !isReplaced(before.live, live)) return state
+  const isOtherLab = before.live.loaded && before.live.startedAt !== live.startedAt
+  if (snapshot !== null || (!isOtherLab && before.live.ring.afterSeq === live.ring.afterSeq)) return state
   // A reply from the new ring can overtake its state.
-  const startMs = Math.min(...live.nodes.map(({ startedAtMs }) => startedAtMs))
+  const startMs = isOtherLab ? Infinity : live.ring.atMs
   return {
     ...(shownLookup !== null && shownLookup.atMs < startMs ? withoutPath(state) : state),
     selection: timeOf(selection) < startMs ? null : selection,

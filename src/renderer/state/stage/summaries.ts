@@ -11,7 +11,7 @@ import {
 } from '../../../shared/summary/fold'
 import { useIsRaftView } from '../window/use-raft-view'
 import { pacer } from '../window/user-activity'
-import { shownLab, useLab, useWindow, windowStore } from '../window/lab'
+import { shownLab, shownScene, useLab, useWindow, windowStore } from '../window/lab'
 import { createStore, type IsEqual, useStore } from '../../ui/store'
 import { leaderlessCaption } from '../../../shared/summary/leaderless'
 
@@ -70,17 +70,19 @@ export function clearCaptions(): void {
 
 function grow(): void {
   const state = windowStore.get()
-  const { events, startedAt } = shownLab(state)
-  const source = `${state.snapshot?.fileName ?? ''} ${startedAt} ${state.rewound?.atMs ?? ''}`
+  const { events, ring, marks, timelineReads } = shownLab(state)
+  // The window may have missed the start of a reopening, and the lab's timeline brings the events that it has missed.
+  const source = `${shownScene(state)} ${ring.afterSeq} ${ring.reopening !== undefined} ${timelineReads}`
   store.update((before) => {
     const base = before.source === source ? before : NOTHING
-    const fresh = newerThan(events, base.lastSeq, base === before ? Infinity : MOST_EVENTS)
+    const isNew = base.lastSeq === 0
+    const fresh = isNew ? newerThan(events, ring.afterSeq, MOST_EVENTS) : newerThan(events, base.lastSeq, Infinity)
     if (fresh.length === 0 && base === before) return before
     return {
       ...base,
       source,
-      lastSeq: Math.max(base.lastSeq, events.at(-1)?.seq ?? 0),
-      summaries: base.lastSeq === 0 ? summariesOfTail(fresh) : summariesAfter(base.summaries, fresh)
+      lastSeq: fresh.at(-1)?.seq ?? 0,
+      summaries: isNew ? summariesOfTail(fresh, ring, marks) : summariesAfter(base.summaries, fresh)
     }
   })
 }

@@ -37,6 +37,10 @@ export const pastLab = (state: WindowState): LabView | null => state.rewound?.la
 /** Whether the window shows anything other than the present. */
 export const isPast = (state: WindowState): boolean => pastLab(state) !== null
 
+/** Changes whenever the display jumps to another run or moment, but not while time passes or a recording plays. */
+export const shownScene = (state: WindowState): string =>
+  `${state.snapshot?.fileName ?? ''} ${shownLab(state).startedAt} ${state.rewound?.jump ?? ''}`
+
 /** Names what the window shows in place of the live ring; null while it shows that ring. */
 export const shownInstead = ({ snapshot, rewound }: WindowState): string | null =>
   snapshot !== null ? 'the open file' : rewound !== null ? 'the moment shown' : null

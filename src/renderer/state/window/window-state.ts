@@ -76,6 +76,8 @@ export interface Rewound {
   rate: number | null
   /** The right end of the lanes, ms of lab time. They do not scroll during a rewind. */
   lanesToMs: number
+  /** The number of the jump that led here. Playback keeps it. */
+  jump: number
 }
 
 /** An opened recording. `of` is its name in requests. */

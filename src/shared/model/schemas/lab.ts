@@ -184,6 +184,15 @@ export type WorkloadView = z.output<typeof workloadView>
 export const followedKeys = z.array(z.strictObject({ key: z.string(), id }))
 export type FollowedKey = z.output<typeof followedKeys>[number]
 
+/** Where the current ring began. Every event up to `afterSeq` belongs to an earlier ring. */
+export const ringStart = z.strictObject({
+  afterSeq: count,
+  atMs: ms,
+  /** Set if the ring came from its data folder. `endSeq` is the event that ended its return; null until then. */
+  reopening: z.strictObject({ endSeq: count.nullable() }).optional()
+})
+export type RingStart = z.output<typeof ringStart>
+
 /** Everything that the window needs to draw the current state. */
 export const labState = z.strictObject({
   /** The sequence number of the last event that this state includes. */
@@ -192,6 +201,7 @@ export const labState = z.strictObject({
   /** When the lab started, in Unix ms. */
   startedAt: ms,
   version: z.string(),
+  ring: ringStart,
   settings: labSettings,
   clock: clockView,
   /** How far slow motion had put the nodes' clock behind at some lab times, oldest first; absent until it has. */

@@ -73,6 +73,8 @@ export const lookupView = z.strictObject({
   asked: z.array(contactedView).optional(),
   /** Why it failed; absent on success and in older files. */
   stopped: stopView.optional(),
+  /** Set for one of many lookups that sample the ring. */
+  isSample: z.literal(true).optional(),
   ok: z.boolean(),
   /** "found", "stored", "deleted", "not found", or the error. */
   result: z.string()

@@ -11,6 +11,7 @@ import {
   labSettings,
   type LabState,
   loadView,
+  ringStart,
   scenarioView,
   taskView,
   transferView,
@@ -39,6 +40,7 @@ export const batch = z.strictObject({
   droppedPulses: count,
   /** All RPCs that ended since the last batch. */
   rpcs: count,
+  ring: ringStart.optional(),
   health: healthView.optional(),
   clock: clockView.optional(),
   faults: z.array(faultView).optional(),

@@ -1,10 +1,11 @@
 import { useMemo } from 'react'
 import type { Recorded } from '../../../../shared/model/events'
-import { eventsOfNewestRing } from '../../../../shared/model/ring-starts'
+import { eventsOfRing } from '../../../../shared/model/ring-start'
 import { useLab } from '../../../state/window/lab'
 
 /** The log of the displayed ring, oldest first, without the events of earlier rings. */
 export function useRingEvents(): readonly Recorded[] {
   const log = useLab((lab) => lab.events)
-  return useMemo(() => eventsOfNewestRing(log), [log])
+  const ring = useLab((lab) => lab.ring)
+  return useMemo(() => eventsOfRing(log, ring), [log, ring])
 }

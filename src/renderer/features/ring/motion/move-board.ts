@@ -26,19 +26,21 @@ export interface Move {
 export class MoveBoard {
   readonly #moves = new Map<string, Move>()
   readonly #seen = new Set<string>()
-  #primed = false
+  #scene: string | null = null
 
-  /** Applies the latest transfer views. Transfers that ended before the first call are not shown. */
-  take(views: readonly TransferView[], nowMs: number): void {
+  /** Applies the latest transfer views. A new `scene` clears the board, and shows no transfer that has already ended. */
+  take(views: readonly TransferView[], nowMs: number, scene = ''): void {
+    const isPrimed = scene === this.#scene
+    if (!isPrimed) this.#clear()
+    this.#scene = scene
     for (const view of views) {
       const move = this.#moves.get(view.transfer)
       if (move !== undefined) {
         move.view = view
         move.keysPerDot = Math.max(move.keysPerDot, keysPerDot(view.total))
-      } else if (!this.#seen.has(view.transfer) && (this.#primed || view.state === 'moving')) this.#begin(view, nowMs)
+      } else if (!this.#seen.has(view.transfer) && (isPrimed || view.state === 'moving')) this.#begin(view, nowMs)
       this.#seen.add(view.transfer)
     }
-    this.#primed = true
     if (this.#seen.size > 4 * MAX_ENTRIES)
       for (const key of this.#seen) if (!views.some((view) => view.transfer === key)) this.#seen.delete(key)
   }
@@ -94,11 +96,9 @@ export class MoveBoard {
     return this.#moves.size > 0
   }
 
-  /** Resets the board for another ring. */
-  clear(): void {
+  #clear(): void {
     this.#moves.clear()
     this.#seen.clear()
-    this.#primed = false
   }
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LabEvent, Recorded } from './events'
-import { eventsOfNewestRing } from './ring-starts'
+import { derivedAfter, NOTHING_DERIVED } from './older-rings'
 import type { NodeState } from './types'
 import type { UserAction } from './user-actions'
 
@@ -8,8 +8,9 @@ const user = (action: UserAction): LabEvent => ({ type: 'user', action, text: ''
 const node = (after: NodeState): LabEvent => ({ type: 'node-state', node: '10', address: '', before: null, after })
 
 /** The index of the first event of the newest ring. */
-function startOf(...events: LabEvent[]): number | undefined {
-  return eventsOfNewestRing(events.map((event, i): Recorded => ({ ...event, seq: i, atMs: i })))[0]?.seq
+function startOf(...events: LabEvent[]): number {
+  const log = events.map((event, i): Recorded => ({ ...event, seq: i + 1, atMs: i }))
+  return derivedAfter(NOTHING_DERIVED, log).ring.afterSeq
 }
 
 test.each(['lab.reset', 'lab.reopen', 'snapshot.restore'] as const)('%s begins a ring', (action) => {
