@@ -171,7 +171,7 @@ test('the caption of a hang names the joining node that got the range, not the o
   await settled(lab, 5)
   const hangCaption = (): string | undefined =>
     summariesAfter(NO_SUMMARIES, logOf(lab))
-      .all.map(summaryCaption)
+      .all.map((one) => summaryCaption(one))
       .filter(({ what }) => what === '3333 hung.')
       .map(({ why, follows }) => `${why} ${follows}`)[0]
   await ok(lab, 'node.hang', { node: idOf('3') })

@@ -10,6 +10,7 @@ import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/proto
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
 import { DeletedFolders } from './health/deleted-folders'
+import { StoppedFolders } from './health/stopped-folders'
 import { PartitionKeys } from './health/partition-keys'
 import { ringEnded } from './host-client'
 import { labClient } from './lab-client'
@@ -39,7 +40,8 @@ export class Lab {
     this.#monitors = [
       options.system?.monitorForeignNodes(model),
       new PartitionKeys(model, host),
-      new DeletedFolders(model, host)
+      new DeletedFolders(model, host),
+      new StoppedFolders(model, host)
     ]
     this.#tableOf = (lab) => {
       const table = commandTable(lab, labClient(this))

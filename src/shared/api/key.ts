@@ -70,6 +70,8 @@ export const keyCommands = {
 
   /** The keys whose newest write is lost, with the cause, newest loss first. */
   'losses.list': z.object({
+    /** Lists only this key. */
+    key: key.optional(),
     offset: z.int().min(0).default(0),
     limit: z.int().min(1).max(1000).default(200)
   }),

@@ -85,6 +85,7 @@ const healthDetails = healthView.pick({
   predicates: true,
   regime: true,
   lostBy: true,
+  lostOnDisk: true,
   short: true,
   unserved: true,
   silent: true,

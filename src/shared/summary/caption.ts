@@ -1,15 +1,17 @@
 /**
  * The caption under the ring: what just happened and why, in a sentence or two. The window folds events into summaries
  * (`summariesAfter`) and shows the caption of the last one; `[` and `]` step through them. A caption links to the
- * moment `seq`, `atMs`. If it is too long, `follows` is dropped first, then `why`. A caption depends only on its
- * summary, never on the current ring, so a replay shows the same text.
+ * moment `seq`, `atMs`. If it is too long, `follows` is dropped first, then `why`. A caption depends on its summary,
+ * and on the ring of the same moment only for what stopped nodes have on disk, so a replay shows the same text.
  */
 import type { Departure } from './departure'
 import { episodeTitle } from '../model/episodes'
 import { between, type Id, keyLabel, nodeLabel } from '../ring/ids'
 import { keyText } from '../ring/key-text'
 import { hopCount, isShortcut } from '../model/hops'
-import type { LookupView } from '../model/types'
+import type { KeysOnDisk } from '../model/schemas/health'
+import { DEAD_STATES, type LabState, type LookupView } from '../model/types'
+import { onDiskWords } from '../wording/keys-on-disk'
 import { SERVICE_WORDS } from '../model/services/registry'
 import type { Newcomer, Received, Summary } from './fold'
 import { count, plural, seconds, shortTime } from '../util/words'
@@ -30,13 +32,29 @@ export interface SummaryCaption {
 type SummaryOf<K extends Summary['kind']> = Summary & { kind: K }
 type Words = Omit<SummaryCaption, 'seq' | 'atMs'>
 
-/** Turns a summary into text. */
-export function summaryCaption(summary: Summary): SummaryCaption {
-  const { seq, atMs } = summary
-  return { seq, atMs, ...wordsOf(summary) }
+/** What the data folders of stopped nodes hold. */
+export interface Disks {
+  onDisk: readonly KeysOnDisk[] | undefined
+  /** Whether any of them has keys. The lab follows a lost key only to the node that held it last. */
+  haveKeys: boolean
 }
 
-function wordsOf(summary: Summary): Words {
+/** The folders of a ring's stopped nodes. */
+export const disksOf = ({ health, nodes }: Pick<LabState, 'health' | 'nodes'>): Disks => ({
+  onDisk: health.lostOnDisk,
+  haveKeys: nodes.some(({ state, kept = 0 }) => kept > 0 && DEAD_STATES.includes(state))
+})
+
+/** Turns a summary into text. */
+export function summaryCaption(
+  summary: Summary,
+  disks: Disks = { onDisk: undefined, haveKeys: false }
+): SummaryCaption {
+  const { seq, atMs } = summary
+  return { seq, atMs, ...wordsOf(summary, disks) }
+}
+
+function wordsOf(summary: Summary, disks: Disks): Words {
   switch (summary.kind) {
     case 'join': {
       const [first, ...others] = summary.newcomers
@@ -48,7 +66,9 @@ function wordsOf(summary: Summary): Words {
     case 'leaving': {
       const { kind, departures } = summary
       const [first, ...others] = departures
-      const phrases = first === undefined || others.length > 0 ? OF_MANY[kind](departures) : OF_ONE[kind](first)
+      const loss = lossOf(departures, disks)
+      const phrases =
+        first === undefined || others.length > 0 ? OF_MANY[kind](departures, loss) : OF_ONE[kind](first, loss)
       return { ...phrases, nodes: departures.map(({ node }) => node) }
     }
     case 'split':
@@ -150,24 +170,19 @@ const noneLost = (all: readonly Departure[]): string =>
 const withLoss = (what: string, loss: string, repair: string, otherwise = ''): Phrases =>
   loss === '' ? { what, why: repair, follows: otherwise } : { what, why: loss, follows: repair }
 
-function crash(one: Departure): Phrases {
+function crash(one: Departure, loss: string): Phrases {
   const { node, beganAtMs, wasJoining, keys, noticed, newOwner, lost } = one
-  if (wasJoining) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
+  if (wasJoining) return withLoss(`${nodeLabel(node)} crashed while joining.`, loss, '')
   const what = `${nodeLabel(node)} crashed.`
   const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - beganAtMs)}`
   if (newOwner === null) {
     // A departure is no longer followed once its node has restarted.
-    if (one.end === 'back') return withLoss(what, lossOf(lost), first && `${first}.`)
+    if (one.end === 'back') return withLoss(what, loss, first && `${first}.`)
     const open = 'no node has taken over its range yet'
-    return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
+    return withLoss(what, loss, first === '' ? punctuated(open) : `${first}, but ${open}.`)
   }
   const taken = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
-  return withLoss(
-    what,
-    lossOf(lost),
-    `${tookOver(first, noticed, newOwner)} ${taken}.`,
-    keys === 0 ? '' : noneLost([one])
-  )
+  return withLoss(what, loss, `${tookOver(first, noticed, newOwner)} ${taken}.`, keys === 0 ? '' : noneLost([one]))
 }
 
 /** Continues the clause about the node that noticed, and names the new owner only if it is another node. */
@@ -176,14 +191,9 @@ function tookOver(first: string, noticed: Departure['noticed'], newOwner: Id): s
   return noticed.by === newOwner ? `${first} and took over` : `${first}, and ${nodeLabel(newOwner)} took over`
 }
 
-function crashes(all: readonly Departure[]): Phrases {
+function crashes(all: readonly Departure[], loss: string): Phrases {
   const isRepaired = all.every(({ newOwner, wasJoining }) => newOwner !== null || wasJoining)
-  return withLoss(
-    `${episodeTitle('crash', namesOf(all))}.`,
-    lossOf(lostWith(all)),
-    takeovers(all),
-    isRepaired ? noneLost(all) : ''
-  )
+  return withLoss(`${episodeTitle('crash', namesOf(all))}.`, loss, takeovers(all), isRepaired ? noneLost(all) : '')
 }
 
 const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) => lost))
@@ -198,8 +208,13 @@ function takeovers(all: readonly Departure[]): string {
 
 const after = (ms: number): string => (ms < 50 ? 'at once' : `in ${seconds(ms)}`)
 
-function lossOf(lost: number): string {
-  return lost === 0 ? '' : `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} lost: no other node has ${them(lost)}.`
+function lossOf(all: readonly Departure[], { onDisk = [], haveKeys }: Disks): string {
+  const lost = lostWith(all)
+  if (lost === 0) return ''
+  const lead = `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} lost`
+  const saved = onDisk.filter(({ node }) => all.some((one) => one.node === node && one.lost > 0))
+  if (saved.length > 0) return `${lead}, but ${onDiskWords(lost, saved)}.`
+  return `${lead}: no ${haveKeys ? 'running' : 'other'} node has ${them(lost)}.`
 }
 
 function unreachable(keys: number, until: string): string {
@@ -228,17 +243,17 @@ function resumes(all: readonly Departure[]): Phrases {
   return { what: `${namesOf(all)} answer again.`, why: '', follows: '' }
 }
 
-function leave(one: Departure): Phrases {
+function leave(one: Departure, loss: string): Phrases {
   const { node, keys, newOwner, lost, end } = one
   const name = nodeLabel(node)
   if (end === 'back') return { what: `${name} stays.`, why: 'It could not hand over all its keys.', follows: '' }
   const mine = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
   if (end !== 'left') return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
   const handed = newOwner === null ? '' : `It handed ${mine} to ${nodeLabel(newOwner)}.`
-  return withLoss(`${name} left.`, lossOf(lost), handed, keys === 0 ? '' : noneLost([one]))
+  return withLoss(`${name} left.`, loss, handed, keys === 0 ? '' : noneLost([one]))
 }
 
-function leaves(all: readonly Departure[]): Phrases {
+function leaves(all: readonly Departure[], loss: string): Phrases {
   const withEnd = (end: Departure['end']): Departure[] => all.filter((one) => one.end === end)
   const [leaving, left, staying] = [withEnd(null), withEnd('left'), withEnd('back')]
   const stay = staying.length === 0 ? '' : `${namesOf(staying)} could not leave.`
@@ -249,7 +264,7 @@ function leaves(all: readonly Departure[]): Phrases {
   if (left.length === 0 && stay !== '') return { what: stay, why: '', follows: '' }
   return {
     what: `${episodeTitle('leave', namesOf(left))}.`,
-    why: lossOf(lostWith(all)) || noneLost(all),
+    why: loss || noneLost(all),
     follows: stay
   }
 }

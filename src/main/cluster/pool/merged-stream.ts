@@ -34,7 +34,7 @@ export interface Part {
 }
 
 /** The fields that are not merged here: `Totals` computes the counts, and `RingIndex` decodes the replica changes. */
-type Unmerged = 'keys' | 'keyDigest' | 'density' | 'copies' | 'copyNews' | 'copyShiftMs'
+type Unmerged = 'keys' | 'keyDigest' | 'density' | 'lossesByNode' | 'copies' | 'copyNews' | 'copyShiftMs'
 /** Requires the optional fields too, so that a merge that omits one does not compile. */
 type Complete<T> = T & Record<keyof T, unknown>
 

@@ -113,6 +113,7 @@ export class RingIndex {
       hasReplicaChanges: changes.replicas || undefined,
       keyDigest: keys.digest,
       losses: keys.losses.byCause(),
+      lossesByNode: keys.losses.byNode(),
       copies: keys.replicaCounts.take()
     }
     return changes.keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts

@@ -9,10 +9,10 @@ import {
 } from '../../../shared/model/types'
 import type { HostBatch } from '../../host/protocol/batch'
 
-type Reported = Partial<Pick<HostBatch, 'keys' | 'keyDigest' | 'density' | 'losses' | 'copies'>>
+type Reported = Partial<Pick<HostBatch, 'keys' | 'keyDigest' | 'density' | 'losses' | 'lossesByNode' | 'copies'>>
 type Counts = Required<Omit<Reported, 'copies'>>
 
-const NOTHING: Counts = { keys: 0, keyDigest: 0, density: [], losses: {} }
+const NOTHING: Counts = { keys: 0, keyDigest: 0, density: [], losses: {}, lossesByNode: {} }
 
 export class Totals {
   /** The counts by source: all lab nodes are one part of the ring, and each external process is another. */
@@ -30,7 +30,8 @@ export class Totals {
     if (before === NOTHING || copies !== undefined) this.#hasOtherReplicaCounts = true
     if (reported.keys !== undefined || reported.density !== undefined) this.#hasOtherKeys = true
     this.#replicaCounts = copies ?? this.#replicaCounts
-    this.#parts.set(part, { keys, keyDigest: reported.keyDigest ?? before.keyDigest, density, losses })
+    const { lossesByNode = {} } = reported.losses === undefined ? before : reported
+    this.#parts.set(part, { keys, keyDigest: reported.keyDigest ?? before.keyDigest, density, losses, lossesByNode })
   }
 
   /** Drops a part and its counts. */
@@ -42,7 +43,8 @@ export class Totals {
   changes(nodes: readonly NodeView[]): Reported {
     const owned = this.#parts.size > 1 ? ownedBy(nodes, this.#owned ?? Infinity) : null
     const keyDigest = [...this.#parts.values()].reduce((sum, part) => (sum + part.keyDigest) | 0, 0)
-    const changes: Reported = { keyDigest, losses: this.#losses() }
+    const byNode = [...this.#parts.values()].flatMap(({ lossesByNode }) => Object.entries(lossesByNode))
+    const changes: Reported = { keyDigest, losses: this.#losses(), lossesByNode: Object.fromEntries(byNode) }
     if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(changes, this.#keys(owned))
     if (this.#hasOtherReplicaCounts) changes.copies = this.#replicaCountsView()
     this.#owned = owned

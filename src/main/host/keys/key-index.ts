@@ -198,6 +198,7 @@ export class KeyIndex {
     isHeldRemotely: (keyId: Id) => boolean = () => false
   ): number {
     this.feed?.gone(node, cause)
+    if (this.#counts.has(node)) this.losses.disown(node)
     let lost = 0
     for (const { key, keyId } of records) if (this.#release(node, key, isHeldRemotely(keyId) ? null : cause)) lost++
     this.#counts.delete(node)

@@ -37,6 +37,8 @@ const SAMPLE_KEYS = 5
 export class Losses {
   readonly #byKey = new Map<string, Loss>()
   readonly #counts = new Map<LossCause, number>()
+  /** The lost keys that each node held when it last stopped. If it has a folder, they are in there. */
+  readonly #stoppedWith = new Map<Id, Set<string>>()
   #changes = new Map<string, LossChange>()
 
   get size(): number {
@@ -62,26 +64,36 @@ export class Losses {
     return Object.fromEntries([...this.#counts].filter(([, count]) => count > 0))
   }
 
-  /** A page of the ledger, newest first. */
-  page(offset: number, limit: number): { total: number; rows: LostKey[] } {
-    const newest = [...this.#byKey.values()].reverse().slice(offset, offset + limit)
+  /** How many lost keys each node held when it last stopped; undefined if none did. */
+  byNode(): Record<Id, number> | undefined {
+    const counts = [...this.#stoppedWith].map(([node, keys]): [Id, number] => [node, keys.size])
+    return counts.length === 0 ? undefined : Object.fromEntries(counts)
+  }
+
+  /** A page of the ledger, newest first; with `only`, of that key's entry. */
+  page(offset: number, limit: number, only?: string): { total: number; rows: LostKey[] } {
+    const all = only === undefined ? [...this.#byKey.values()] : [this.#byKey.get(only) ?? []].flat()
+    const newest = all.toReversed().slice(offset, offset + limit)
     const rows = newest.map(({ key, keyId, node, cause, atMs, expiresAtMs }) => ({
       key,
       id: keyId,
       node,
       cause,
       atMs,
-      expiresAtMs
+      expiresAtMs,
+      ...(this.#wasHeld(node, key) && { wasHeldAtStop: true as const })
     }))
-    return { total: this.#byKey.size, rows }
+    return { total: all.length, rows }
   }
 
   /** Records a loss, or updates an existing one. */
   enter(loss: Loss): void {
+    const wasHeld = this.#wasHeld(loss.node, loss.key)
     const before = this.forget(loss.key)
     const isNew = before === undefined || before.node !== loss.node || before.cause !== loss.cause
     this.#byKey.set(loss.key, isNew ? loss : { ...loss, atMs: before.atMs })
     this.#count(loss.cause, 1)
+    if (isNew || wasHeld) this.#noteHolder(loss)
     if (isNew) this.#report('keys-lost', loss)
   }
 
@@ -92,6 +104,13 @@ export class Losses {
     this.forget(loss.key)
     this.#byKey.set(loss.key, loss)
     this.#count(loss.cause, 1)
+    // Only a loss that was read from a folder has a version.
+    if (loss.write.version.wallMs > 0) this.#noteHolder(loss)
+  }
+
+  /** A node has run again without bringing back the keys that were lost with it, so it no longer has them. */
+  disown(node: Id): void {
+    this.#stoppedWith.delete(node)
   }
 
   /** `version` of the key is reachable. The lost version counts as recovered; a newer one supersedes the loss. */
@@ -119,6 +138,7 @@ export class Losses {
   clear(): void {
     this.#byKey.clear()
     this.#counts.clear()
+    this.#stoppedWith.clear()
     this.#changes.clear()
   }
 
@@ -128,7 +148,18 @@ export class Losses {
     if (loss === undefined) return undefined
     this.#byKey.delete(key)
     this.#count(loss.cause, -1)
+    const held = this.#stoppedWith.get(loss.node)
+    if (held?.delete(key) === true && held.size === 0) this.#stoppedWith.delete(loss.node)
     return loss
+  }
+
+  #wasHeld(node: Id, key: string): boolean {
+    return this.#stoppedWith.get(node)?.has(key) === true
+  }
+
+  #noteHolder({ node, key, cause }: Loss): void {
+    if (cause === 'crashed' || cause === 'left')
+      this.#stoppedWith.set(node, (this.#stoppedWith.get(node) ?? new Set<string>()).add(key))
   }
 
   #count(cause: LossCause, by: number): void {

@@ -20,9 +20,9 @@ export function keyAnswers(index: KeyIndex, liveIds: () => Id[], atMs: () => num
     },
     keyHistory: ({ key, past, limit }) => then.historyOf(key, past, limit),
     keyStretch: (query) => then.span(query, atMs()),
-    losses: ({ offset, limit }) => {
+    losses: ({ offset, limit, key }) => {
       index.sweep()
-      return index.losses.page(offset, limit)
+      return index.losses.page(offset, limit, key)
     },
     records: async ({ past = NOW }) => ({ records: await then.records(past) })
   }

@@ -186,7 +186,10 @@ interface KeyOps {
   /** Public. */
   keys: { request: KeyQuery; response: KeyPage }
   /** Public. */
-  losses: { request: { offset: number; limit: number }; response: { total: number; rows: LostKey[] } }
+  losses: {
+    request: { offset: number; limit: number; key?: string | undefined }
+    response: { total: number; rows: LostKey[] }
+  }
   /** Counts keys as lost that were lost before the host began this ring. */
   recallLosses: { request: { losses: EarlierLoss[] }; response: Record<string, never> }
   /** Public. */
@@ -396,7 +399,11 @@ export interface RingRecords {
 }
 
 /** A lost key, and when it would have expired; 0 for never. */
-export type LostKey = LossRow & { expiresAtMs: number }
+export type LostKey = Omit<LossRow, 'isOnDisk'> & {
+  expiresAtMs: number
+  /** Its node held the write when it last stopped. */
+  wasHeldAtStop?: true
+}
 
 /** A loss that the host has not seen. It has a version if a folder still holds the key, and a time if that is known. */
 export type EarlierLoss = Omit<LostKey, 'atMs'> & Partial<Pick<LostKey & SavedKey, 'atMs' | 'version'>>

@@ -99,6 +99,7 @@ export class Reporter {
       droppedPulses: 0,
       rpcs: 0,
       losses: index.losses.byCause(),
+      lossesByNode: index.losses.byNode(),
       starting: this.#starting,
       keys: index.keys,
       density: [...index.density]
@@ -291,6 +292,7 @@ export class Reporter {
       removed,
       tasks: takeTasks(),
       losses: index.losses.byCause(),
+      lossesByNode: index.losses.byNode(),
       starting: this.#starting,
       load: meter.take(),
       keyDigest: index.digest,

@@ -1,5 +1,7 @@
 /** Commands on lost keys. */
 import { plural } from '../../../shared/util/words'
+import type { LossRow } from '../../../shared/api/responses'
+import type { LostKey } from '../../host/protocol/operations'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 
@@ -8,7 +10,10 @@ export function lossCommands(lab: LabContext): Commands<'losses'> {
   return {
     'losses.list': async (page) => {
       const { total, rows } = await lab.host.call('losses', page)
-      return { total, rows: rows.map(({ expiresAtMs: _expiresAtMs, ...row }) => row) }
+      const savers = new Set(model.losses.onDisk(model.nodes, model.findings.folderless).map(({ node }) => node))
+      const rowOf = ({ expiresAtMs: _expiresAtMs, wasHeldAtStop, ...row }: LostKey): LossRow =>
+        wasHeldAtStop && savers.has(row.node) ? { ...row, isOnDisk: true } : row
+      return { total, rows: rows.map(rowOf) }
     },
     'losses.acknowledge': () => {
       const lostKeys = model.losses.keys

@@ -3,6 +3,7 @@
  */
 import type { FaultView } from '../../../shared/model/fault'
 import { type IsPadding, paddingAmong } from '../../../shared/model/padding'
+import type { KeysOnDisk } from '../../../shared/model/schemas/health'
 import { sidesOf } from '../../../shared/model/sides'
 import type { Recorded } from '../../../shared/model/events'
 import { type Id, idSpace } from '../../../shared/ring/ids'
@@ -32,7 +33,7 @@ import {
   lossSummary,
   type Moving,
   movingSummary,
-  NO_NODES,
+  noNodesSummary,
   ownerlessSummary,
   type Summary,
   partitionSummary,
@@ -50,6 +51,8 @@ import { isWaiting } from '../../../shared/model/reasons'
 export interface LossInput {
   keys: number
   by: LossCounts
+  /** Those that stopped nodes still have on disk. */
+  onDisk?: KeysOnDisk[]
   areRecent: boolean
 }
 
@@ -86,7 +89,10 @@ export interface HealthInput {
 }
 
 /** The inputs that the lab has to find out for itself. */
-export type Findings = Pick<HealthInput, 'writes' | 'reports' | 'startFailure' | 'restartable'>
+export type Findings = Pick<HealthInput, 'writes' | 'reports' | 'startFailure' | 'restartable'> & {
+  /** The stopped nodes whose folders had lost keys, and are gone. */
+  folderless?: readonly Id[]
+}
 
 /** Optional dependencies of a check. */
 export interface CheckTools {
@@ -167,6 +173,7 @@ export class HealthMonitor {
     const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: notIdealNodes }]
     const crowded = this.#machines.check(nodes, live)
     const unheld = crowded.length === 0 ? broken : [...broken, { predicate: 'M1' as const, nodes: crowded }]
+    const { onDisk = [] } = input.losses
     const view = {
       live: live.length,
       joining: [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining').length,
@@ -176,7 +183,8 @@ export class HealthMonitor {
       predicates: this.#invariants.end(unheld, { settings, nodes }, judged, record),
       regime: this.#invariants.regime,
       lostKeys: input.losses.keys,
-      lostBy: input.losses.by
+      lostBy: input.losses.by,
+      ...(onDisk.length > 0 && { lostOnDisk: onDisk })
     }
     const isPadding = settings.program === true ? () => false : paddingAmong(this.#seen)
     const waits = unservedRanges(live)
@@ -257,7 +265,7 @@ function foreignNodesOf(
 
 const NO_REPORT: ForeignNodeReport = { predecessor: null, successors: [], flaws: [] }
 
-type Judged = Pick<HealthView, 'live' | 'behind' | 'sinceMs' | 'broken' | 'lostKeys'>
+type Judged = Pick<HealthView, 'live' | 'behind' | 'sinceMs' | 'broken' | 'lostKeys' | 'lostOnDisk'>
 
 function condition(
   view: Judged,
@@ -269,7 +277,7 @@ function condition(
 ): Pick<HealthView, 'level' | 'ownerless'> & Summary {
   if (input.starting !== null) return { level: 'starting', ...startingSummary(input.starting.total, input.starting.up) }
   const joining = [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining')
-  if (view.live === 0 && joining.length === 0) return { level: 'none', ...NO_NODES }
+  if (view.live === 0 && joining.length === 0) return { level: 'none', ...noNodesSummary(view) }
   const ringBehind = view.behind.filter(isRingBehind)
   const namesDead = ringBehind.some((one) => one.stale.some((id) => !truth.isLive(id)))
   if (joining.length > 0 && !namesDead)
@@ -287,7 +295,7 @@ function condition(
   }
   const leaving = live.filter((node) => node.state === 'leaving')
   if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
-  if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
+  if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by, view.lostOnDisk) }
   const ownerless = external > 0 ? 0 : countOwnerless(live, input.epochs)
   // The released level `ideal` is about the pointers alone.
   if (ownerless > 0) return { level: 'ideal', ownerless, ...ownerlessSummary(ownerless) }
@@ -296,7 +304,16 @@ function condition(
   const isPartial = external > 0 || hasUnknownCounts([...input.nodes])
   return {
     level: 'ideal',
-    ...idealSummary({ live: view.live, external, keys, isPartial, replicaCounts, fingersWrong, lost: view.lostKeys })
+    ...idealSummary({
+      live: view.live,
+      external,
+      keys,
+      isPartial,
+      replicaCounts,
+      fingersWrong,
+      lost: view.lostKeys,
+      onDisk: view.lostOnDisk
+    })
   }
 }
 

@@ -11,6 +11,8 @@ import {
   type ReplicaCountsView
 } from '../../../shared/model/types'
 import { plural, seconds } from '../../../shared/util/words'
+import type { KeysOnDisk } from '../../../shared/model/schemas/health'
+import { onDiskWords, totalOnDisk } from '../../../shared/wording/keys-on-disk'
 import { keyCountWords } from '../../../shared/model/key-counts'
 
 export type Summary = Required<Pick<HealthView, 'sentence' | 'short'>>
@@ -35,7 +37,19 @@ export interface Healing {
   outOfReach: number
 }
 
-export const NO_NODES: Summary = { sentence: 'No nodes running', short: 'No nodes' }
+export function noNodesSummary({ lostKeys, lostOnDisk }: Pick<HealthView, 'lostKeys' | 'lostOnDisk'>): Summary {
+  if (lostOnDisk === undefined) return { sentence: 'No nodes running', short: 'No nodes' }
+  const { sentence, short } = withKeysOnDisk(`${plural(lostKeys, 'key')} lost`, lostKeys, lostOnDisk)
+  return { sentence: `No nodes running · ${sentence}`, short }
+}
+
+/** Continues `lead`, which counts the `lost` keys, with the part of them that a restart brings back. */
+function withKeysOnDisk(lead: string, lost: number, onDisk: readonly KeysOnDisk[]): Summary {
+  return {
+    sentence: `${lead}, ${onDiskWords(lost, onDisk)}`,
+    short: `${plural(totalOnDisk(onDisk), 'lost key')} on disk`
+  }
+}
 
 export function startingSummary(total: number, up: number): Summary {
   return { sentence: `Starting ${plural(total, 'node')}, ${up} up`, short: `Starting · ${up} of ${total} up` }
@@ -55,13 +69,27 @@ export interface Ideal {
   fingersWrong: number
   /** Lost keys whose notice is no longer active. */
   lost: number
+  onDisk?: readonly KeysOnDisk[] | undefined
 }
 
-export function idealSummary({ live, external, keys, isPartial, replicaCounts, fingersWrong, lost }: Ideal): Summary {
+export function idealSummary({
+  live,
+  external,
+  keys,
+  isPartial,
+  replicaCounts,
+  fingersWrong,
+  lost,
+  onDisk
+}: Ideal): Summary {
   const nodes = plural(live, 'node')
   // This comes first, because the top bar truncates a long summary.
   const lead = external === 0 ? nodes : `${nodes} · ${external} more that this lab does not run`
   const shortLead = external === 0 ? nodes : `${nodes} · ${external} external`
+  if (onDisk !== undefined) {
+    const { sentence, short } = withKeysOnDisk(`${plural(lost, 'key')} lost`, lost, onDisk)
+    return { sentence: `${lead} · ring ideal · ${sentence}`, short }
+  }
   const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
   const replicas = isPartial ? '' : replicasClause(keys, replicaCounts)
   if (fingersWrong === 0)
@@ -115,10 +143,11 @@ const FATES: Record<LossCause, [alone: string, among: string]> = {
   host: ['their host ended', 'lost with their host']
 }
 
-export function lossSummary(by: LossCounts): Summary {
+export function lossSummary(by: LossCounts, onDisk?: readonly KeysOnDisk[]): Summary {
   const causes = (Object.keys(FATES) as LossCause[]).filter((cause) => (by[cause] ?? 0) > 0)
   const total = causes.reduce((sum, cause) => sum + (by[cause] ?? 0), 0)
   const short = `${plural(total, 'key')} ${causes.includes('hung') ? 'out of reach' : 'lost'}`
+  if (onDisk !== undefined) return withKeysOnDisk(short, total, onDisk)
   const [first] = causes
   if (first === undefined) return { sentence: short, short }
   if (causes.length === 1) return { sentence: `${short}: ${FATES[first][0]}`, short }

@@ -3,7 +3,10 @@
  * The counts stay for as long as the keys are lost.
  */
 import type { LabEvent, Recorded } from '../../../shared/model/events'
-import type { LossCause, LossCounts } from '../../../shared/model/types'
+import type { KeysOnDisk } from '../../../shared/model/schemas/health'
+import { DEAD_STATES, type LossCause, type LossCounts, type NodeView } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
+import type { LossInput } from '../health/monitor'
 
 /** How long a loss leads the health summary. */
 export const LOSS_NOTICE_MS = 20_000
@@ -15,6 +18,8 @@ export class LossNotices {
   isMuted = false
   /** Losses reported by the current host. */
   #counts: LossCounts = {}
+  /** How many of those each node held when it last stopped. */
+  #byNode: Record<Id, number> = {}
   /** Keys lost with earlier hosts. */
   #withHosts = 0
   #newest: LossEvent | null = null
@@ -28,6 +33,28 @@ export class LossNotices {
     return totalOf(this.by)
   }
 
+  /** The lost keys that listed, stopped nodes have saved, most first. The nodes in `folderless` no longer have them. */
+  onDisk(nodes: ReadonlyMap<Id, NodeView>, folderless: readonly Id[] = []): KeysOnDisk[] {
+    const hasThem = ({ node: id }: KeysOnDisk): boolean => {
+      const node = nodes.get(id)
+      return node !== undefined && DEAD_STATES.includes(node.state) && (node.kept ?? 0) > 0 && !folderless.includes(id)
+    }
+    return Object.entries(this.#byNode)
+      .map(([node, keys]) => ({ node, keys }))
+      .filter(hasThem)
+      .sort((a, b) => b.keys - a.keys)
+  }
+
+  /** What a health check reads. */
+  inputAt(atMs: number, nodes: ReadonlyMap<Id, NodeView>, folderless?: readonly Id[]): LossInput {
+    return {
+      keys: this.keys,
+      by: this.by,
+      onDisk: this.onDisk(nodes, folderless),
+      areRecent: this.recentAt(atMs) !== null
+    }
+  }
+
   /** The latest loss, if its notice is still active at `atMs`. */
   recentAt(atMs: number): LossEvent | null {
     if (this.#newest === null || this.keys === 0 || atMs - this.#newest.atMs >= LOSS_NOTICE_MS) return null
@@ -35,12 +62,14 @@ export class LossNotices {
   }
 
   /** Stores the host's counts. Returns true if they changed. */
-  count(counts: LossCounts): boolean {
+  count(counts: LossCounts, byNode: Record<Id, number> = {}): boolean {
     const before = totalOf(this.#counts)
     const changed =
       before !== totalOf(counts) || causesOf(counts).some((cause) => counts[cause] !== this.#counts[cause])
+    const hasMoved = JSON.stringify(byNode) !== JSON.stringify(this.#byNode)
     this.#counts = counts
-    return changed
+    this.#byNode = byNode
+    return changed || hasMoved
   }
 
   /** Returns true if the event reports a loss. */
@@ -58,6 +87,7 @@ export class LossNotices {
   hostEnded(keys: number): void {
     this.#withHosts += totalOf(this.#counts) + keys
     this.#counts = {}
+    this.#byNode = {}
   }
 
   /** Counts keys that were lost with a host before the ring was parked. */
@@ -67,6 +97,7 @@ export class LossNotices {
 
   clear(): void {
     this.#counts = {}
+    this.#byNode = {}
     this.#withHosts = 0
     this.#newest = null
   }

@@ -41,8 +41,8 @@ export function Health({ isNarrow }: { isNarrow: boolean }) {
   const title =
     health.unserved ??
     (health.broken.length === 0 ? health.sentence : `${health.sentence} Broken now: ${health.broken.join(', ')}`)
-  const level =
-    (health.unserved ?? health.ownerless) !== undefined && health.level === 'ideal' ? 'healing' : health.level
+  const needsAction = (health.unserved ?? health.ownerless ?? health.lostOnDisk) !== undefined
+  const level = needsAction && health.level === 'ideal' ? 'healing' : health.level
   return (
     <div className="health" data-crowded={isCrowded || undefined}>
       <InvariantsAnchor>

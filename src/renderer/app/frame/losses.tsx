@@ -1,11 +1,14 @@
 import { Check } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import type { Responses } from '../../../shared/api/contract'
+import type { HealthView } from '../../../shared/model/types'
+import { plural } from '../../../shared/util/words'
 import { keyText } from '../../../shared/ring/key-text'
 import { command } from '../../actions/commands/commands'
 import { runCommand } from '../../actions/commands/command'
 import { Kbd } from '../../ui/kbd'
 import { NodeLink } from '../../widgets/node-link'
+import { RestartButton } from '../../widgets/restart-button'
 import { sendRequest } from '../../state/queries/session'
 import { isPast, useLab, useWindow } from '../../state/window/lab'
 import { selectKey } from '../../actions/window'
@@ -19,7 +22,7 @@ const NAMED_KEYS = 6
 export function Losses() {
   const health = useLab((lab) => lab.health)
   const past = useWindow(isPast)
-  const { rows, total } = useNewest(health.lostKeys, past)
+  const { rows, total } = useNewest(health, past)
   if (health.lostKeys === 0) return null
   const unnamed = unnamedLosses(total - rows.length, past)
   const [head, ...causes] = lossLines(health)
@@ -30,6 +33,14 @@ export function Losses() {
         <span className="cut soft">{causes.join(' · ')}</span>
         <AcknowledgeButton />
       </p>
+      {health.lostOnDisk?.slice(0, NAMED_KEYS).map(({ node, keys }) => (
+        <p key={node} className="on-disk">
+          <span>
+            {plural(keys, 'key')} still on the disk of <NodeLink id={node} />
+          </span>
+          <RestartButton node={node} />
+        </p>
+      ))}
       <ul>
         {rows.map((row) => (
           <li key={`${row.id} ${row.key}`}>
@@ -37,7 +48,7 @@ export function Losses() {
               {keyText(row.key)}
             </button>
             <span className="cut soft">
-              {row.cause} with <NodeLink id={row.node} />
+              {row.isOnDisk ? 'on the disk of' : `${row.cause} with`} <NodeLink id={row.node} />
             </span>
             <span className="mono hint">{clockTime(row.atMs)}</span>
           </li>
@@ -70,9 +81,10 @@ export function AcknowledgeButton() {
 
 const NONE: Responses['losses.list'] = { total: 0, rows: [] }
 
-/** The latest losses, fetched again when their count changes. For a past moment only the count is known. */
-function useNewest(lostKeys: number, past: boolean): Responses['losses.list'] {
+/** The latest losses, fetched again when their counts change. For a past moment only the count is known. */
+function useNewest({ lostKeys, lostOnDisk }: HealthView, past: boolean): Responses['losses.list'] {
   const [page, setPage] = useState(NONE)
+  const onDisk = JSON.stringify(lostOnDisk)
   useEffect(() => {
     if (lostKeys === 0 || past) return setPage(NONE)
     let current = true
@@ -82,7 +94,7 @@ function useNewest(lostKeys: number, past: boolean): Responses['losses.list'] {
     return () => {
       current = false
     }
-  }, [lostKeys, past])
+  }, [lostKeys, onDisk, past])
   // Never show the present's keys next to a past count, even before the effect has run.
   return past ? NONE : page
 }

@@ -1,5 +1,6 @@
 import type { KeyRow } from '../../../shared/api/responses'
 import { nodeLabel, type Id } from '../../../shared/ring/ids'
+import { disksOf } from '../../../shared/summary/caption'
 import { keyText } from '../../../shared/ring/key-text'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { beginRequest } from '../../actions/request'
@@ -10,6 +11,7 @@ import { KeyHistory } from './explain/key-history-view'
 import { bytes, groupId } from '../../state/text/format'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
+import { KeyOnDisk, useSavingNode } from './key-on-disk'
 import { KeyPath, useOpeningGet } from './key-path'
 import { KeyReplicas } from './key-replicas'
 import { type KeyState, useKeyState } from '../../widgets/use-key-state'
@@ -23,6 +25,8 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
   const key = useKeyState(name)
   const get = useOpeningGet(name, selectedId)
   const hidesValues = useHidesValues()
+  const savedBy = useSavingNode(name)
+  const hasStoppedDisks = useLab((lab) => disksOf(lab).haveKeys)
   const { row = null, history = null, error = null } = key ?? {}
   const id = row?.id ?? selectedId
   const owner = useLab((lab) => (row === null ? null : ownerOfKey(lab, id, row.holders)))
@@ -39,12 +43,13 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
           </svg>
         }
         title={keyText(name)}
-        summary={found === null ? summaryOf(key) : 'as read when this panel opened'}
+        summary={found === null ? summaryOf(key, hasStoppedDisks) : 'as read when this panel opened'}
         tone={error === null || found !== null ? 'soft' : 'tone-bad'}
       />
       <div className="inspector-body head-line">
         <ScrollRegion label="Key">
           <KeyActions name={name} />
+          {savedBy === null ? null : <KeyOnDisk node={savedBy} />}
           {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
           {value === null || hidesValues ? null : <ValueView value={value} />}
           <KeyFacts id={id} row={row} owner={owner} />
@@ -57,10 +62,10 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
   )
 }
 
-function summaryOf(key: KeyState | null): string {
+function summaryOf(key: KeyState | null, hasStoppedDisks: boolean): string {
   if (key === null) return 'Reading'
   const { row, error, ended } = key
-  if (row === null) return error ?? ended ?? 'no node holds this key'
+  if (row === null) return error ?? ended ?? `no ${hasStoppedDisks ? 'running ' : ''}node holds this key`
   return row.holders.length === 0
     ? 'no live node holds this key'
     : `held by ${holdersOf(row).map(nodeLabel).join(', ')}`

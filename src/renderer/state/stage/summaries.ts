@@ -1,6 +1,6 @@
 /** The captions' store: summaries of recent events on the displayed ring, folded from live or past events. */
 import { useEffect, useMemo } from 'react'
-import { type SummaryCaption, summaryCaption } from '../../../shared/summary/caption'
+import { disksOf, type SummaryCaption, summaryCaption } from '../../../shared/summary/caption'
 import type { Recorded } from '../../../shared/model/events'
 import {
   NO_SUMMARIES,
@@ -11,7 +11,7 @@ import {
 } from '../../../shared/summary/fold'
 import { useIsRaftView } from '../window/use-raft-view'
 import { pacer } from '../window/user-activity'
-import { shownLab, shownScene, useLab, useWindow, windowStore } from '../window/lab'
+import { shallowEqual, shownLab, shownScene, useLab, useWindow, windowStore } from '../window/lab'
 import { createStore, type IsEqual, useStore } from '../../ui/store'
 import { leaderlessCaption } from '../../../shared/summary/leaderless'
 
@@ -51,7 +51,11 @@ export function useSummaryFact<T>(select: (summary: Summary | undefined) => T, i
 /** The newest summary and its caption; null if nothing has happened yet. */
 export function useLatestSummary(): { summary: Summary; caption: SummaryCaption } | null {
   const summary = useSummaryFact((newest) => newest)
-  return useMemo(() => (summary === undefined ? null : { summary, caption: summaryCaption(summary) }), [summary])
+  const disks = useLab(disksOf, shallowEqual)
+  return useMemo(
+    () => (summary === undefined ? null : { summary, caption: summaryCaption(summary, disks) }),
+    [summary, disks]
+  )
 }
 
 /** In Raft's view, the caption of a group without a leader. It replaces that of `newest`. */

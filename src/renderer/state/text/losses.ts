@@ -1,6 +1,7 @@
 /** Descriptions of lost keys. */
 import type { HealthView, LossCause } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
+import { onDiskWords } from '../../../shared/wording/keys-on-disk'
 
 /** What happened to the last node that held a key's newest write. */
 export const LOSS_REASONS: Readonly<Record<LossCause, string>> = {
@@ -23,6 +24,12 @@ const AMONG: Readonly<Record<LossCause, string>> = {
 export function lossLines({ lostKeys, lostBy = {} }: Pick<HealthView, 'lostKeys' | 'lostBy'>): string[] {
   const causes = (Object.keys(AMONG) as LossCause[]).filter((cause) => (lostBy[cause] ?? 0) > 0)
   return [`${plural(lostKeys, 'key')} lost`, ...causes.map((cause) => `${count(lostBy[cause] ?? 0)} ${AMONG[cause]}`)]
+}
+
+/** Why the table of keys is empty. */
+export function noKeysWords({ lostKeys, lostOnDisk }: Pick<HealthView, 'lostKeys' | 'lostOnDisk'>): string {
+  if (lostOnDisk === undefined) return 'No keys yet. Put one, or generate some.'
+  return `No running node has keys. ${plural(lostKeys, 'key is', 'keys are')} lost, but ${onDiskWords(lostKeys, lostOnDisk)}.`
 }
 
 /** A note on what the list of lost keys omits: `more` keys, or all names for a past moment. Null if it is complete. */

@@ -45,6 +45,10 @@ export type LossCause = z.output<typeof lossCause>
 /** Lost keys, counted by cause. */
 export type LossCounts = Partial<Record<LossCause, number>>
 
+/** So many lost keys are in the data folder of a stopped node. Its restart brings them back. */
+const keysOnDisk = z.strictObject({ node: id, keys: count })
+export type KeysOnDisk = z.output<typeof keysOnDisk>
+
 /** One side of a partition: nodes that reach each other and no others, clockwise from 0. */
 const sideView = z.strictObject({
   nodes: ids,
@@ -74,6 +78,8 @@ export const healthView = z.strictObject({
   lostKeys: count,
   /** The same by cause; absent in older files. */
   lostBy: z.partialRecord(lossCause, count).optional(),
+  /** Those that are still on disk, by the node that held them last, most first; absent if there are none. */
+  lostOnDisk: z.array(keysOnDisk).optional(),
   /** The summary at the top of the window, and its short form. */
   sentence: z.string(),
   short: z.string(),

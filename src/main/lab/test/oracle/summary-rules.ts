@@ -33,6 +33,8 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
       [/^\d+ with fewer than \d+ copies$/, () => m <= replicas && n <= truth.keys.size],
       [/^\d+ (keys? )?lost$/, () => n === lostKeys && n >= truth.lost().length],
       [/^\d+ keys? out of reach$/, () => n <= lostKeys && [...truth.nodes.keys()].some(is('hung'))],
+      [/^(\d+ )?still on disk$/, () => truth.hasDisks && n <= lostKeys],
+      [/^restart /, () => named.every((id) => hasStoppedWithLoss(id, truth))],
       [/^all copies crashed$|^\d+ crashed$/, () => truth.had('keys-lost', ({ cause }) => cause === 'crashed')],
       [
         /^their node left without handing them over$|^\d+ left with their node$/,
@@ -70,6 +72,10 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
   }
   return status.split(/ · |: |, /).filter((clause) => !isTrue(clause))
 }
+
+/** Whether a node is down, and was the last holder of some write. */
+const hasStoppedWithLoss = (id: Id, truth: Truth): boolean =>
+  truth.is('crashed', 'left', 'failed')(id) && truth.had('keys-lost', (e) => e.node === id && e.cause !== 'hung')
 
 /** The numbers are the sizes of two sides, or the count of more. */
 function isSplit(numbers: readonly number[], { sides }: Truth): boolean {
@@ -214,8 +220,15 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     [/^It hands over its range first$/, () => is('leaving')(actor) && truth.live.length > 1],
     [/^It hands over its (\d+ keys|key) first$/, () => hadKeys(actor) && truth.live.length > 1],
     [
-      /^\d+ keys? (is|are|was|were) lost: no other node ha[sd] (it|them)$/,
-      () => n >= lostWith(false) && n <= truth.lostWritesSince(0)
+      /^\d+ keys? (is|are|was|were) lost(: no (other|running) node ha[sd] (it|them))?$/,
+      () =>
+        n >= lostWith(false) &&
+        n <= truth.lostWritesSince(0) &&
+        !(clause.includes('no other') && truth.hasDisks && actors.some((id) => hasStoppedWithLoss(id, truth)))
+    ],
+    [
+      /^(\d+ )?still on disk: restart /,
+      () => truth.hasDisks && named.every((id) => actors.includes(id) && hasStoppedWithLoss(id, truth))
     ],
     [
       /^\d+ keys? (is|are) unreachable until /,

@@ -10,13 +10,14 @@ import { narrationCaption } from '../../../../shared/narration/caption'
 import { closeUpOf } from '../../../../shared/narration/close-up'
 import type { CloseUp } from '../../../../shared/narration/close-up-types'
 import type { Id } from '../../../../shared/ring/ids'
-import { summaryCaption } from '../../../../shared/summary/caption'
+import { disksOf, summaryCaption } from '../../../../shared/summary/caption'
 import { NO_SUMMARIES, type Summaries, summariesAfter } from '../../../../shared/summary/fold'
 import { VirtualLab } from '../../virtual-lab'
 import { ok } from '../testing'
 import { arrowErrors, type Context, isTrueOfRange, lossErrors, rangeErrors } from './narration-rules'
 import { statusErrors, summaryErrors } from './summary-rules'
 import { isPublishedEarly, statementsOf, Truth } from './truth'
+import { foldBatch } from '../../../../shared/model/lab-state'
 import { isSettled } from '../../../../shared/model/settled'
 
 /** What the window showed from `atMs` on. `roles` has a word for each column. */
@@ -51,19 +52,24 @@ export class Watcher {
   #cursor = 0
   /** Those of a window that has just opened, and of one that knows each owner because it saw the ring start. */
   #summaries: Summaries[]
+  #state: LabState
   #slow: SlowView | undefined
   /** How many actions had happened when the user last acted on a ring at rest. */
   #actionsAtRest: number | undefined
 
   private constructor(lab: VirtualLab, state: LabState, rows: readonly KeyRow[]) {
     this.lab = lab
+    this.#state = state
     this.ids = state.nodes.map(({ id }) => id).sort()
     this.newTruth = () => new Truth(state, rows, this.#sampled)
     this.present = this.newTruth()
     this.shown = this.newTruth()
     const served = this.present.views.map(({ start, end, members }) => ({ start, end, node: members[0]! }))
     this.#summaries = [NO_SUMMARIES, { ...NO_SUMMARIES, served }]
-    lab.subscribe((update) => (update.kind === 'batch' ? this.#take(update) : undefined))
+    lab.subscribe((update) => {
+      this.#state = update.kind === 'batch' ? foldBatch(this.#state, update) : update.state
+      if (update.kind === 'batch') this.#take(update)
+    })
   }
 
   /** Begins to watch a lab whose ring is at rest. */
@@ -182,7 +188,7 @@ export class Watcher {
   #checkSummary(isComplete: boolean): void {
     if (!isComplete) return
     for (const summary of this.#summaries.flatMap(({ all }) => all.slice(-1))) {
-      const { what, why, follows } = summaryCaption(summary)
+      const { what, why, follows } = summaryCaption(summary, disksOf(this.#state))
       const caption = [what, why, follows].filter((part) => part !== '').join(' ')
       this.#report(summaryErrors(caption, summary, this.present), `summary: ${caption}`)
     }
