@@ -38,10 +38,17 @@ test('the window shows the keys as lost, asks before forgetting them, and counts
     await page.goto((await program.prints(/http:\S+token=\S+/))[0])
     const win = new LabWindow(page)
     await win.expectIdeal(5)
-    await expect(win.health).toContainText(`${lost} lost`)
+    await expect(win.health).toContainText(`${lost} keys lost, still on disk: restart `)
     await win.health.click()
     await expect(page.getByRole('region', { name: 'Lost keys' })).toContainText(`${lost} keys lost`)
     await expect(page.getByRole('region', { name: 'Lost keys' })).toContainText('user:')
+    await page
+      .getByRole('region', { name: 'Lost keys' })
+      .getByRole('button', { name: /^user:/ })
+      .first()
+      .click()
+    await expect(win.inspector).toContainText('no running node holds this key')
+    await expect(win.inspector.getByRole('button', { name: /^Restart / })).toBeEnabled()
     await page.keyboard.press('Escape')
 
     await page.keyboard.press('Control+,')

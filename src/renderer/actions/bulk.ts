@@ -4,7 +4,7 @@ import { nodeLabel, type Id } from '../../shared/ring/ids'
 import type { NodeView } from '../../shared/model/types'
 import { majorityWarning } from '../../shared/model/services/raft-members'
 import { plural } from '../../shared/util/words'
-import { canDo, consequences, MANY_VERBS, type ManyAct } from '../state/text/bulk'
+import { canDo, consequences, crashedWords, MANY_VERBS, type ManyAct } from '../state/text/bulk'
 import { sendRequest } from '../state/queries/session'
 import { readOnlyReason, windowStore } from '../state/window/lab'
 import { undoFaults } from './fault'
@@ -55,8 +55,10 @@ function reportDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults 
   const resume = undo('Resume all', () => undoTo('resume', ids))
   const repair = undo('Repair', () => undoFaults(faults))
   switch (act) {
-    case 'crash':
-      return toast(keysLost > 0 ? 'warn' : 'info', `${nodes} crashed · ${plural(keysLost, 'key')} lost`, restart)
+    case 'crash': {
+      const crashed = ids.map((id) => windowStore.get().live.byId.get(id))
+      return toast(keysLost > 0 ? 'warn' : 'info', crashedWords(crashed, keysLost), restart)
+    }
     case 'leave': {
       // Each node counts every key that it held, so replicas of one key count separately.
       const isReplicated = (windowStore.get().live.settings.replicas ?? 1) > 1

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeState } from '../../../shared/model/types'
-import { canDo, consequences, type ManyAct } from './bulk'
+import { canDo, consequences, crashedWords, type ManyAct } from './bulk'
 import { nodeView } from '../../test/node-view'
 
 const node = (id: string, state: NodeState = 'running') => nodeView(id, { state })
@@ -76,4 +76,10 @@ describe('the nodes that an action applies to', () => {
     expect(fit('resume')).toEqual(['hung'])
     expect(fit('restart')).toEqual(['crashed', 'left', 'failed'])
   })
+})
+
+it('the outcome of a crash says that the lost keys are on disk, if every node has a folder', () => {
+  expect(crashedWords([{ kept: 9 }, { kept: 0 }], 9)).toBe('2 nodes crashed · 9 keys lost, still on disk')
+  expect(crashedWords([{ kept: 9 }, {}], 9)).toBe('2 nodes crashed · 9 keys lost')
+  expect(crashedWords([{ kept: 9 }, { kept: 9 }], 0)).toBe('2 nodes crashed · 0 keys lost')
 })

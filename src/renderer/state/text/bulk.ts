@@ -94,6 +94,12 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
   }
 }
 
+/** The outcome of a crash of several nodes. */
+export function crashedWords(crashed: readonly (Pick<NodeView, 'kept'> | undefined)[], keysLost: number): string {
+  const areOnDisk = keysLost > 0 && crashed.every((node) => node?.kept !== undefined)
+  return `${plural(crashed.length, 'node')} crashed · ${plural(keysLost, 'key')} lost${areOnDisk ? ', still on disk' : ''}`
+}
+
 function lossWords(isOne: boolean, areOnDisk: boolean): string {
   if (areOnDisk) return 'will stay on disk, but will count as lost until the nodes restart'
   return isOne ? 'is lost' : 'are lost'
