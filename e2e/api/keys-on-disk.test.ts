@@ -125,7 +125,12 @@ test('the keys of a node in its own process are on disk', async () => {
   const { lab } = await savedRing(2, 1, { program: { command: process.execPath, args: [join(outDir, 'cli.cjs')] } })
   await ok(lab, 'node.add', { id: C, process: true })
   await settled(lab, 3)
-  await vi.waitFor(() => expect(lab.model.nodes.get(C)?.kept).toBeGreaterThan(1))
+  // The former owner drops its copies some time after the join.
+  await vi.waitFor(async () => {
+    const { rows } = await ok(lab, 'key.list', {})
+    expect(rows.filter(({ holders }) => holders.join() === C).length).toBeGreaterThan(1)
+    expect(lab.model.nodes.get(C)?.kept).toBeGreaterThan(1)
+  })
   await ok(lab, 'node.crash', { node: C })
   expect((await untilOnDisk(lab)).nodes).toEqual([C])
 })

@@ -66,7 +66,7 @@ test('a crash loses exactly the keys that no other node holds, and a new write c
     lost: { crashed: 2 },
     held: 0
   })
-  const loss = { node: '4000', cause: 'crashed', atMs: 1000, expiresAtMs: 0 }
+  const loss = { node: '4000', cause: 'crashed', atMs: 1000, expiresAtMs: 0, wasHeldAtStop: true }
   const row = (n: number) => ({ key: `key:${n}`, id: record(n).keyId, ...loss })
   expect(index.losses.page(0, 9)).toEqual({ total: 2, rows: [row(3), row(1)] })
   expect(index.losses.page(1, 9)).toEqual({ total: 2, rows: [row(1)] })

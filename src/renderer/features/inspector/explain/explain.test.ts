@@ -63,7 +63,7 @@ it('describes the history of a key: written, handed off, dropped, lost with a no
     '30aa is the first live node at or after its id: copied from 40aa (join).'
   )
   expect(placementReason({ ...row, holders: [] }, steps, row.owner)).toBe('30aa should hold it but does not yet.')
-  expect(placementReason(null, steps, null)).toBe('No node holds it.')
+  expect(placementReason(null, steps, null)).toBe('No running node holds it.')
 
   // The transfer explains the copy that was lost, and not a later one.
   const rewritten = historyOf({ changes: [...changes, change(2000, '30aa', 'took', '9.0.30aa')] }, '2aaa', events)

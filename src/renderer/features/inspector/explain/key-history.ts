@@ -216,7 +216,7 @@ const isDrop = ({ tone }: HistoryStep): boolean => tone === 'plain' || tone === 
 
 /** Explains the key's location in one sentence. The row names the ideal owner, and `working` is the actual one. */
 export function placementReason(row: KeyHistoryView['row'], steps: readonly HistoryStep[], working: Id | null): string {
-  if (row === null) return 'No node holds it.'
+  if (row === null) return 'No running node holds it.'
   if (working === null) return 'Its range has no working owner.'
   const owner = nodeLabel(row.owner)
   if (working !== row.owner)
