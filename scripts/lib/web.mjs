@@ -57,6 +57,14 @@ const latinFonts = {
       : null
 }
 
+/** Drops the summaries of the commands, which only the REST API shows. The page would have them twice. */
+const withoutCommandSummaries = {
+  name: 'without-command-summaries',
+  enforce: 'pre',
+  transform: (code, id) =>
+    id.endsWith('/src/shared/api/commands.ts') ? code.replace(/\bsummary:\s*'[^'\\]*'/g, "summary: ''") : null
+}
+
 const isPyodide = (id) => id?.includes('/node_modules/pyodide/') === true
 
 const embeddedPyodide = {
@@ -79,7 +87,7 @@ export async function bundle(entry, define = {}, preferred = []) {
     configFile: false,
     publicDir: false,
     logLevel: 'warn',
-    plugins: [embeddedPyodide, browserOnly(), latinFonts, react()],
+    plugins: [embeddedPyodide, browserOnly(), latinFonts, withoutCommandSummaries, react()],
     define: { 'process.env.NODE_ENV': '"production"', ...define },
     resolve: { extensions: [...preferred, '.web.ts', '.ts', '.tsx', '.mjs', '.js', '.json'] },
     build: {
@@ -125,7 +133,11 @@ function policy(script, styles, hasEditor) {
 
 function licenseComment(licenses) {
   const unique = new Map(licenses.map((one) => [`${one.name} ${one.version} (${one.identifier})`, one.text ?? '']))
-  const parts = [['Torus Lab', readFileSync(inRoot('LICENSE'), 'utf8')], ...unique].map((part) => part.join('\n\n'))
+  // Packages with the same text share it, and similar texts adjoin so that they compress well.
+  const shared = [...Map.groupBy(unique.keys(), (name) => unique.get(name).trim())]
+    .sort(([a], [b]) => a.length - b.length)
+    .map(([text, names]) => [names.join('\n'), text])
+  const parts = [['Torus Lab', readFileSync(inRoot('LICENSE'), 'utf8')], ...shared].map((part) => part.join('\n\n'))
   return `<!--\n${parts.join('\n\n\n').replace(/--!?>|<!--/g, '')}\n-->\n`
 }
 

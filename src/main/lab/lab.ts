@@ -9,8 +9,7 @@ import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/protocol/operations'
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
-import { DeletedFolders } from './health/deleted-folders'
-import { StoppedFolders } from './health/stopped-folders'
+import { monitorFolders } from './health/folder-monitors'
 import { PartitionKeys } from './health/partition-keys'
 import { ringEnded } from './host-client'
 import { labClient } from './lab-client'
@@ -40,8 +39,7 @@ export class Lab {
     this.#monitors = [
       options.system?.monitorForeignNodes(model),
       new PartitionKeys(model, host),
-      new DeletedFolders(model, host),
-      new StoppedFolders(model, host)
+      ...monitorFolders(model, host)
     ]
     this.#tableOf = (lab) => {
       const table = commandTable(lab, labClient(this))
