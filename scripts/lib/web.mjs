@@ -57,14 +57,6 @@ const latinFonts = {
       : null
 }
 
-/** Drops the summaries of the commands, which only the REST API shows. The page would have them twice. */
-const withoutCommandSummaries = {
-  name: 'without-command-summaries',
-  enforce: 'pre',
-  transform: (code, id) =>
-    id.endsWith('/src/shared/api/commands.ts') ? code.replace(/\bsummary:\s*'[^'\\]*'/g, "summary: ''") : null
-}
-
 const isPyodide = (id) => id?.includes('/node_modules/pyodide/') === true
 
 const embeddedPyodide = {
@@ -87,7 +79,7 @@ export async function bundle(entry, define = {}, preferred = []) {
     configFile: false,
     publicDir: false,
     logLevel: 'warn',
-    plugins: [embeddedPyodide, browserOnly(), latinFonts, withoutCommandSummaries, react()],
+    plugins: [embeddedPyodide, browserOnly(), latinFonts, react()],
     define: { 'process.env.NODE_ENV': '"production"', ...define },
     resolve: { extensions: [...preferred, '.web.ts', '.ts', '.tsx', '.mjs', '.js', '.json'] },
     build: {
