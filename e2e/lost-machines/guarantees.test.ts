@@ -13,8 +13,8 @@ async function ringOf(count: number, hasFolder = true) {
 }
 
 describe.runIf(CAN_RUN)('how to check', TEST_OPTIONS, () => {
-  test('a majority of the holders died: the log says that writes may be lost', async () => {
-    const { machines, nodes } = await ringOf(3)
+  test('a majority of the holders died without folders: the log says that writes may be lost', async () => {
+    const { machines, nodes } = await ringOf(3, false)
     await machines.killTogether(['m1', 'm2'])
     await expect.poll(() => nodes[0]?.output()).toContain('acknowledged writes may be lost')
   })

@@ -1,6 +1,7 @@
 /** A machine is off for good. Each piece of advice that the product then prints is followed as printed. */
 import { describe, expect, test } from 'vitest'
 import type { Running } from '../harness/process'
+import { goneIn } from '../restarts/process-ring'
 import { CAN_RUN, Machines } from './machines'
 import { addressOf, idOf, Ring, TEST_OPTIONS } from './ring'
 
@@ -44,9 +45,16 @@ async function expectRecovery({ operator }: Pick<Setting, 'operator'>): Promise<
 }
 
 describe.runIf(CAN_RUN)('the advice on a silent node', TEST_OPTIONS, () => {
+  test('the `gone` command that status prints ends the wait', async () => {
+    const setting = await withSilentNode()
+    await setting.machines.kill(`m${LOST}`)
+    await block(setting)
+    expect(await setting.operator.run([...goneIn(setting.advice), '--confirm'])).toMatchObject({ code: 0 })
+    await expectRecovery(setting)
+  })
+
   test('a lab that attaches later lists the node, and declaring it gone ends the wait', async () => {
     const setting = await withSilentNode()
-    expect(setting.advice).toContain('declare it gone in the window of "torus-lab attach"')
     await setting.machines.kill(`m${LOST}`)
     await block(setting)
     const lab = await setting.operator.attach(AT)
@@ -68,14 +76,16 @@ describe.runIf(CAN_RUN)('the advice on a silent node', TEST_OPTIONS, () => {
     await expectRecovery(setting)
   })
 
-  test('a new node with its id ends the wait, and an attached lab follows it', async () => {
+  test('a new node with its id leaves only the wait for its folder, and an attached lab follows it', async () => {
     const setting = await withSilentNode()
-    const [, id = ''] = /start a new node with --id (\w+)/.exec(setting.advice) ?? []
+    const id = idOf(LOST)
     await setting.machines.kill(`m${LOST}`)
     await block(setting)
     const lab = await setting.operator.attach(AT)
     await lab.untilListed({ id, state: 'hung' })
     setting.ring.startNode(6, { id })
+    const [advice] = await setting.operator.expectStatus(AT, 1, /data folders are back.*reconnect node-5.*/)
+    expect(await setting.operator.run([...goneIn(advice), '--confirm'])).toMatchObject({ code: 0 })
     await expectRecovery(setting)
     await lab.untilListed({ id, address: addressOf(6), state: 'running' })
     await lab.untilReplicated(6)
@@ -90,23 +100,26 @@ describe.runIf(CAN_RUN)('the advice on a silent node', TEST_OPTIONS, () => {
     await operator.write(AT)
     machines.cutOff('m1')
     await machines.kill('m1')
-    const [, id = ''] = await operator.expectStatus(AT, 1, /start a new node with --id (\w+)/)
-    await ring.startNode(2, { id }).prints(/has joined the ring/)
+    await operator.expectStatus(AT, 1, /not served until/)
+    await ring.startNode(2, { id: idOf(1) }).prints(/has joined the ring/)
     await expectRecovery(ring)
   })
 
-  test.each(['reconnecting', 'stopping'])('%s the node ends the wait', async (how) => {
+  test.each(['reconnecting', 'restarting'])('%s the node ends the wait', async (how) => {
     const setting = await withSilentNode()
     expect(setting.advice).toContain('Resume, reconnect or stop that node.')
     await block(setting)
-    if (how === 'stopping') await setting.machines.kill(`m${LOST}`)
+    if (how === 'restarting') await setting.machines.kill(`m${LOST}`)
     setting.machines.filter(`m${LOST}`)
+    if (how === 'restarting') {
+      await setting.operator.expectStatus(AT, 1, /data folders are back.* Start node-5/)
+      setting.ring.startNode(LOST)
+    }
     await expectRecovery(setting)
   })
 
   test('with --hashed-ids, which excludes --id, a new node at its address replaces it', async () => {
     const setting = await withSilentNode(['--hashed-ids'])
-    expect(setting.advice).toMatch(/start a new node at its address\.$/)
     await setting.machines.kill(`m${LOST}`)
     setting.ring.startNode(LOST, { machine: 'm6', hasFolder: false })
     await setting.operator.expectStatus(AT, 0, /^6 nodes/)

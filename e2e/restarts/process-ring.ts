@@ -45,6 +45,11 @@ export async function runCli(...args: string[]): Promise<{ code: unknown; output
   return { code: await command.ended, output: command.output() }
 }
 
+/** Whether the node passes the health check of Compose. */
+export async function isReady({ address }: Member): Promise<boolean> {
+  return (await startProgram(process.execPath, [join(ROOT, 'resources/kubernetes/health.mjs'), address]).ended) === 0
+}
+
 /** The arguments of the last `gone` command that a text suggests. */
 export const goneIn = (text: string): string[] => [...text.matchAll(/"torus-lab (gone [^"]+)"/g)].at(-1)![1]!.split(' ')
 

@@ -144,8 +144,8 @@ export const VIEWS = [
     ],
     [
       'a node that restarts a lost range claims arcs of other owners',
-      'common(one, this.#range.arc)',
-      '[one]',
+      'within(common(one, this.#range.arc))',
+      'within([one])',
       'test/replication/versions'
     ],
     [

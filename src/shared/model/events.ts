@@ -50,10 +50,12 @@ export type NodeEvent =
       members: Id[]
       /** So many members of the previous view were dead that acknowledged writes may be missing. */
       lossy: boolean
+      /** The view is lossy, but its records were recovered from the data folders. */
+      recovered?: true
     }
   /** The node no longer coordinates this view. */
   | { type: 'view-ended'; node: Id; start: Id; end: Id; epoch: number }
-  /** The ranges that the node owns or replicates and that wait for silent nodes; empty when the wait is over. */
+  /** The ranges that the node owns or replicates and that wait for other nodes; empty when the wait is over. */
   | { type: 'waits-changed'; node: Id; waits: RangeWait[] }
   | { type: 'stabilized'; node: Id; successor: Id; changed: boolean; tookMs: number }
   | { type: 'peer-dead'; node: Id; peer: Id; evidence: 'refused' | 'timeout' | 'told' }

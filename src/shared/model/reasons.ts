@@ -11,7 +11,7 @@ export const NODE_REASON_CODES = [
   'restarting',
   // Other nodes keep it from joining a running ring.
   'join-blocked',
-  // Some of its ranges wait for silent nodes.
+  // Some of its ranges wait for silent nodes, or for data folders.
   'range-wait',
   // Its disk is full or failing.
   'disk-refusal',

@@ -1,6 +1,6 @@
 /** Turns events into log lines: the text, the nodes involved and the severity. */
 import { otherRingText } from './other-ring'
-import { WAIT_OVER, waitsProblem } from './range-waits'
+import { lossText, WAIT_OVER, waitsProblem } from './range-waits'
 import type { LabEvent, PointerCause, Recorded } from '../model/events'
 import { hasPadded, type IsPadding } from '../model/padding'
 import { arcLabel, nodeLabel, type Id, isDecimal, matchesLabel } from '../ring/ids'
@@ -89,8 +89,8 @@ const WORDS: Words = {
     const range = after === null ? 'serves nothing' : `serves ${arcLabel(after, node)}`
     return line('range', `${nodeLabel(node)} ${range} (${cause})`, [node])
   },
-  'view-changed': ({ node, start, end, epoch, members, lossy }) => {
-    const loss = lossy ? '; too many failed at once, so acknowledged writes may be lost' : ''
+  'view-changed': ({ node, start, end, epoch, members, lossy, recovered }) => {
+    const loss = lossy ? `; too many failed at once, so ${lossText(recovered)}` : ''
     const arc = arcLabel(start, end)
     return line('view', `${arc} is held by ${names(members)} (view ${epoch})${loss}`, [node], lossy ? 'warn' : 'plain')
   },

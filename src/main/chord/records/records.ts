@@ -1,7 +1,7 @@
 /** Versions, expiry and digests of records: which write wins, and whether two nodes hold the same data. */
-import type { Id } from '../../../shared/ring/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import { MAX_COUNTER } from '../../../shared/ring/limits'
-import type { StoredRecord, Version } from '../messages'
+import type { Forgotten, StoredRecord, Version } from '../messages'
 
 const NO_BYTES = new Uint8Array(0)
 /** How long deletions are remembered after a view ended without a majority, whose absent members may return. */
@@ -66,6 +66,14 @@ export function forkExpiryMs({ forkedAtMs }: Pick<StoredRecord, 'forkedAtMs'>): 
  */
 export function forgettableMs(record: StoredRecord): number {
   return Math.max(record.version.wallMs, forkExpiryMs(record))
+}
+
+/**
+ * Whether a saved tombstone horizon covers a record's id and age. One for the whole ring covers nothing: its node was
+ * alone then, and may since have joined a different ring.
+ */
+export function covers({ start, end, wallMs }: Forgotten, record: StoredRecord): boolean {
+  return start !== end && inArc(start, record.keyId, end) && forgettableMs(record) <= wallMs
 }
 
 const WORD = 2 ** 32

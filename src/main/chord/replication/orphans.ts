@@ -198,8 +198,12 @@ export class Orphans {
         storage.store.get(record.keyId, record.key) === record &&
         replica.acceptorAt(record.keyId) === undefined
     )
-    if (taken.length > 0)
-      for (const arc of common(part, view)) replica.handOffs.add({ ...arc, forkedAtMs: view.forkedAtMs })
+    if (taken.length === 0) return
+    for (const arc of common(part, view)) {
+      replica.handOffs.add({ ...arc, forkedAtMs: view.forkedAtMs })
+      // The rest of the horizon's range may still wait for this folder.
+      storage.splitForgotten(arc)
+    }
     for (const record of taken) storage.drop(record, 'handed-off')
   }
 

@@ -14,6 +14,7 @@ import type { Ring } from '../ring/ring'
 import type { ViewChange } from './view-change'
 import type { Coordinator } from './coordinator'
 import { GONE_MS } from './foreign-import'
+import type { FolderWait } from './folder-wait'
 import type { ForeignExport } from './foreign-export'
 import type { Learners } from './learners'
 import type { MemberLiveness } from './member-liveness'
@@ -52,6 +53,7 @@ export interface ViewReconcilerDeps {
   readonly viewChange: ViewChange
   readonly learners: Learners
   readonly foreignExport: ForeignExport
+  readonly folders: FolderWait
   readonly liveness: MemberLiveness
   readonly storage: Storage
   readonly tombstones: Tombstones
@@ -255,7 +257,8 @@ export class ViewReconciler {
   }
 
   #backsOff(view: View): boolean {
-    return (this.#failures.get(textOf(view))?.untilMs ?? 0) > this.#deps.clock.now()
+    const { clock, folders } = this.#deps
+    return (this.#failures.get(textOf(view))?.untilMs ?? 0) > clock.now() || folders.pauses([view])
   }
 
   /** Whether a member is dead, unresponsive, or was last seen as another incarnation. */

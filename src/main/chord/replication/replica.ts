@@ -223,7 +223,11 @@ export class Replica {
   }
 
   fetch({ ids, after }: RequestOf<'fetch'>): ResponseOf<'fetch'> {
-    return recordsOf(this.#deps.storage.store, ids, after, this.#deps.batchRecords)
+    const { store } = this.#deps.storage
+    const page = recordsOf(store, ids, after, this.#deps.batchRecords)
+    // Sent with the page, because a hand-off removes records and their horizon together.
+    const forgotten = store.forgotten.filter(({ start, end }) => ids.some((id) => inArc(start, id, end)))
+    return forgotten.length === 0 ? page : { ...page, forgotten }
   }
 
   replacedWrites({ start, end, after }: RequestOf<'replacedWrites'>): ResponseOf<'replacedWrites'> {

@@ -4,8 +4,8 @@
  * form a sequence with rising epochs. The proposer fences a majority, collects their records and pushes them to the new
  * members before the next view is accepted (view-change-steps.ts); requests wait meanwhile.
  *
- * `quorum` and `all` requests are linearizable unless a majority of a view dies (see `lossy`) or the key is also written
- * with a replica count. Two views with the same epoch overlap only if live members were wrongly declared dead;
+ * `quorum` and `all` requests are linearizable unless a majority of a view dies without folders (see `lossy`) or the key
+ * is also written with a replica count. Two views with the same epoch overlap only if live members were wrongly declared dead;
  * `outranks` in acceptor-steps.ts then breaks the tie. See docs/internals/replication.md.
  */
 import type { Arc } from '../arcs'
@@ -29,6 +29,8 @@ export interface View extends ViewName {
   readonly floorMs: number
   /** Whether so many members of the previous view died that acknowledged writes may be missing from this one. */
   readonly lossy: boolean
+  /** Whether a `lossy` view began with the records of all data folders, and every dead member had one. Only for reports. */
+  readonly recovered: boolean
   /**
    * The tombstone horizon: tombstones up to this wall time have been garbage-collected. A record this old that the
    * coordinator lacks is therefore treated as deleted.
@@ -52,7 +54,7 @@ export interface View extends ViewName {
 export const CEILING_LEAD_MS = 2000
 
 /** The history fields of a view that has no predecessor. */
-export const NO_PAST = { floorMs: 0, lossy: false, forgottenMs: 0, lostMs: 0, forkedAtMs: 0 } as const
+export const NO_PAST = { floorMs: 0, lossy: false, recovered: false, forgottenMs: 0, lostMs: 0, forkedAtMs: 0 } as const
 
 /**
  * The history fields of a view whose predecessors left no member to query. Their records may still return from disks,

@@ -4,12 +4,15 @@ import {
   absentText,
   type AwaitedNode,
   blockedText,
+  rangeText,
   restartText,
   unlistedText
 } from '../../../shared/wording/restart-wait'
+import type { Arc } from '../arcs'
 import type { SilentPeer } from '../messages'
 import type { Ring } from '../ring/ring'
 import type { RestartOptions } from './ports'
+import type { Folder } from './roster'
 import type { RosterKeeper } from './roster-keeper'
 import type { Problem } from '../../../shared/model/reasons'
 
@@ -57,6 +60,12 @@ export class Wait {
     return { reason: restartText(missing, self.address, options), reasonCode: 'restarting' }
   }
 
+  /** Why the node does not serve ranges that wait for folders, and what to do about it. */
+  explain(ranges: readonly Arc[], missing: readonly AwaitedNode[]): string {
+    const { self, keeper, options } = this.#deps
+    return rangeText(ranges, byAddress(missing, keeper.roster.holders), self.address, options)
+  }
+
   /** The holders in this node's range. No node of the ring has their folders, so the next restart would wait for them. */
   get absent(): SilentPeer[] {
     const { ring, self, keeper, options } = this.#deps
@@ -74,18 +83,19 @@ export class Wait {
 
   /** Reports the wait if it has changed. */
   setMissing(missing: readonly AwaitedNode[], reason = RESTART): void {
-    const holders = Map.groupBy(
-      reason.kind === 'restart' ? this.#deps.keeper.roster.holders : [],
-      ({ node }) => node.address
-    )
-    const distinct = [...new Map(missing.map((one) => [one.node.address, one])).values()].map((one) =>
-      (holders.get(one.node.address)?.length ?? 0) > 1 ? { ...one, hasSeveralFolders: true } : one
-    )
-    distinct.sort((a, b) => (a.node.address < b.node.address ? -1 : 1))
+    const distinct = byAddress(missing, reason.kind === 'restart' ? this.#deps.keeper.roster.holders : [])
     if (JSON.stringify([distinct, reason]) === JSON.stringify([this.missing, this.reason])) return
     this.missing = distinct
     this.reason = reason
     this.#deps.reachabilityChanged()
     this.#deps.options.onWait()
   }
+}
+
+/** One entry for each address, in order. It notes if several of `holders` have that address. */
+function byAddress(missing: readonly AwaitedNode[], holders: readonly Folder[]): AwaitedNode[] {
+  const folders = Map.groupBy(holders, ({ node }) => node.address)
+  return [...new Map(missing.map((one) => [one.node.address, one])).values()]
+    .map((one) => ((folders.get(one.node.address)?.length ?? 0) > 1 ? { ...one, hasSeveralFolders: true } : one))
+    .sort((a, b) => (a.node.address < b.node.address ? -1 : 1))
 }

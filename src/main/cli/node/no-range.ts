@@ -11,7 +11,7 @@ import { isDiskProblem } from '../../../shared/model/reasons'
 
 /** The pause between two polls of the neighbours, and the timeout of each call. */
 const POLL_MS = 2000
-/** If no range waits for a silent node after this long, the ring probably cannot reach this node. */
+/** If no range waits for another node after this long, the ring probably cannot reach this node. */
 const UNREACHABLE_MS = 10_000
 
 export interface NoRangeOptions {
@@ -21,7 +21,7 @@ export interface NoRangeOptions {
   /** Aborted once the node serves its range or has stopped. */
   readonly signal: AbortSignal
   log(message: string): void
-  /** Called while the range waits for a silent node. */
+  /** Called while the range waits for another node. */
   onWaiting(): void
 }
 
@@ -58,7 +58,7 @@ async function firstReport(
       const client = new RingClient(address, { space, credentials, timeoutMs: POLL_MS })
       const pong = await client.ping().finally(() => client.close())
       const problem = reportedProblem(pong)
-      // A neighbour's disk is no wait for a silent node, and must not make this node ready.
+      // A neighbour's disk is no wait for another node, and must not make this node ready.
       return problem === undefined || isDiskProblem(problem) ? [] : [`${address} reports: ${pong.unserved}`]
     })
   )

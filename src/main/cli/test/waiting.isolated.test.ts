@@ -49,11 +49,11 @@ test('status and the log name the hung node that the ranges wait for', async () 
   await ok(lab, 'node.crash', { node: crashed!.id, confirm: true })
   const text = `not served until ${nodeLabel(hung!.id)} at ${hung!.address} answers: too few copies can be reached`
   await vi.waitFor(async () => expect(await status()).toMatchObject({ code: 1, out: expect.stringContaining(text) }))
-  expect((await status()).out).toContain(`start a new node with --id ${hung!.id}`)
+  expect((await status()).out).toContain(`run "torus-lab gone ${hung!.address} --at `)
 
   expect(log()).toContain(text)
   await ok(lab, 'node.resume', { node: hung!.id })
-  await vi.waitFor(() => expect(log()).toContain('No range waits for a silent node any more.'))
+  await vi.waitFor(() => expect(log()).toContain('No range waits for another node any more.'))
 })
 
 test('status mentions a node that is still silent, exits with 0, and says how to declare it gone', async () => {
@@ -66,7 +66,9 @@ test('status mentions a node that is still silent, exits with 0, and says how to
     const { code, out } = await ran('status', '--json', '--at', other!.address)
     return { code, silent: JSON.parse(out).silent }
   }
-  const notice = expect.stringMatching(`is still silent.*may have to wait for it.*a new node with --id ${hung!.id}`)
+  const notice = expect.stringMatching(
+    `is still silent.*may have to wait for it.*torus-lab gone ${hung!.address} --at `
+  )
   await expect.poll(status).toEqual({ code: 0, silent: [{ id: hung!.id, address: hung!.address, notice }] })
   await ok(lab, 'node.declareGone', { node: hung!.id, confirm: true })
   await expect.poll(status).toEqual({ code: 0, silent: [] })

@@ -71,7 +71,6 @@ export type PerNodeDeps = Pick<
   | 'report'
   | 'restart'
   | 'whyIncomplete'
-  | 'isObservable'
   | 'onFatal'
 >
 
