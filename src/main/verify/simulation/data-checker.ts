@@ -52,6 +52,8 @@ export class DataChecker {
   readonly #dropped = new Map<Slot, Map<string, StoredRecord>>()
   readonly #destroyed = new DestroyedData()
   #isRestarting = false
+  /** Whether a store was destroyed or damaged, or a folder declared gone. */
+  #hasLostFolder = false
 
   constructor(world: Watched) {
     this.#world = world
@@ -61,9 +63,13 @@ export class DataChecker {
     this.fault ??= { predicate, detail }
   }
 
-  /** So many members of a view died that the data which only they held is lost, or presumed lost. */
+  /**
+   * So many members of a view died that the data which only they held is lost, or presumed lost. With rosters, the
+   * folders bring it back, unless one is lost or a running node is taken for dead.
+   */
   lossy(start: Id, end: Id): void {
-    const { clock } = this.#world
+    const { clock, profile } = this.#world
+    if (profile.keepsRosters === true && !this.#hasLostFolder && !hasFalseRefusals(profile.faults)) return
     const isAlone = !this.#mayHaveTwoLineages({ start, end })
     if (!isAlone) this.#twoLineages.push({ start, end })
     this.histories.beganAnew({
@@ -107,8 +113,14 @@ export class DataChecker {
   /** These records and notes no longer exist: a disk is lost or damaged, or a node without one has crashed. */
   destroyed(store: Store): void {
     if (this.#world.profile.keepsRosters !== true) return
+    this.#hasLostFolder = true
     this.#destroyed.add(store)
     if (this.#isRestarting) this.#excuseDestroyed()
+  }
+
+  /** A node has learned that a folder was declared gone. */
+  declaredGone(): void {
+    this.#hasLostFolder = true
   }
 
   #excuseDestroyed(): void {

@@ -224,7 +224,7 @@ export class World {
   }
 
   #restartOptions({ hasDisk, formerPeers }: Slot, isFirst: boolean): RestartOptions {
-    const hooks = { ringId: () => '', mayDial: () => true, onGone: () => {}, onWait: () => {} }
+    const hooks = { ringId: () => '', mayDial: () => true, onGone: () => this.data.declaredGone(), onWait: () => {} }
     return { hasFolder: hasDisk, isFirst, formerPeers, bits: this.space.bits, ...hooks }
   }
 
