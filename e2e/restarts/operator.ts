@@ -22,7 +22,7 @@ const otherFolder = (member: Member, folder: string): string =>
 const isNamedIn = (text: string, words: RegExp, { address }: Member): boolean =>
   text.split('. ').some((part) => words.test(part) && part.includes(address))
 
-/** Never lets a majority of a view die while other nodes run, which the guarantees exclude. */
+/** Kills any nodes at any time, but gives up only folders that the ring has served without. */
 export class Operator {
   readonly log: string[] = []
   readonly up: Set<Member>
@@ -37,8 +37,6 @@ export class Operator {
   readonly #foreignNode: Member
   readonly #random: SimRandom
   readonly #suspended = new Set<Member>()
-  /** Whether a node has started or died since all views were seen complete. */
-  #hasChanged = false
 
   constructor({ members }: ProcessRing, foreignNode: Member, random: SimRandom) {
     this.runs = new Map(members.map((member) => [member, { folder: member.folder }]))
@@ -58,7 +56,8 @@ export class Operator {
     const actions = [
       () => this.#stop(random.pick(up), 'SIGINT'),
       () => this.#stop(random.pick(up), 'SIGKILL'),
-      () => this.#killAll(),
+      () => this.#kill(up),
+      () => this.#kill(this.#some(up)),
       () => this.followAdvice(),
       () => this.#swapFolder(random.pick(up)),
       async () => {
@@ -77,7 +76,6 @@ export class Operator {
   /** A node with `--join` exits if it finds no node of its ring. */
   async #startWith(member: Member, folder: string): Promise<void> {
     this.#note(`start with ${folder}`, [member])
-    this.#hasChanged = true
     this.runs.set(member, { folder })
     await member.start(member.argsWith(folder)).then(
       () => this.up.add(member),
@@ -101,20 +99,20 @@ export class Operator {
       for (const other of down.filter((one) => one !== member))
         await expect(other.start(other.argsWith(this.#usual.get(other)!))).rejects.toThrow(REFUSAL)
       await member.stop('SIGINT')
-    } else return this.#startWith(member, folder)
+    } else if (await this.#mayChangeFolder()) return this.#startWith(member, folder)
     await this.start([member])
   }
 
   /** A crash and then a slip, which can leave an address with two folders that the ring counts on. */
   async #swapFolder(member: Member): Promise<void> {
-    if (member === this.#members[0]) return
+    if (member === this.#members[0] || !(await this.#mayChangeFolder())) return
     await this.#stop(member, 'SIGKILL')
     await this.#startWith(member, otherFolder(member, this.runs.get(member)!.folder))
   }
 
   /** Restarts the whole ring, which brings out every folder that a slip has left in its roster. */
   async restartAll(): Promise<void> {
-    await this.#killAll()
+    await this.#kill([...this.up])
     for (const member of this.#members) await this.start([member])
     await this.followAdvice()
   }
@@ -128,16 +126,16 @@ export class Operator {
         const { unserved } = await member.call((client) => client.ping())
         if (unserved !== undefined) texts.set(member, unserved)
       }
-      if (texts.size === 0) return
+      // A range reports its wait only after it has noticed the deaths.
+      if (texts.size === 0 && (await this.#isAtRest())) return
       const all = [...texts.values()].join('. ')
       if (performance.now() > endMs) expect.fail(`the advice does not end the wait: ${all}`)
-      // What other nodes say about a running node may concern its previous process.
-      for (const member of this.#members)
-        await this.#attendTo(member, this.up.has(member) ? (texts.get(member) ?? '') : all)
+      for (const member of this.#members) await this.#attendTo(member, all, texts.get(member) ?? '')
     }
   }
 
-  async #attendTo(member: Member, text: string): Promise<void> {
+  /** `text` is what all nodes say, and `own` what the member's node says. */
+  async #attendTo(member: Member, text: string, own: string): Promise<void> {
     const runWith = async (folder: string): Promise<void> => {
       if (this.up.has(member) && this.runs.get(member)?.folder !== folder) await this.#stop(member, 'SIGINT')
       if (!this.up.has(member)) await this.#startWith(member, folder)
@@ -145,12 +143,13 @@ export class Operator {
       // It has exited, and says to start the node at its join address.
       await this.start(this.#members.slice(0, 1).filter((first) => !this.up.has(first)))
     }
-    if (isNamedIn(text, /had several folders: run that node with the one that it served from last/, member)) {
+    if (isNamedIn(text, /had several folders/, member)) {
       const folder = this.servedFrom.get(member)!
       await runWith(folder)
       if (this.up.has(member)) await this.#giveUpOther(member, folder, text)
     } else if (this.up.has(member)) {
-      if (isNamedIn(text, /^Check the --data of/, member))
+      // What other nodes say about a running node may concern its previous process.
+      if (isNamedIn(own, /^Check the --data of/, member))
         await runWith(otherFolder(member, this.runs.get(member)!.folder))
     } else if (isNamedIn(text, /^Start\b/, member)) await runWith(this.#usual.get(member)!)
   }
@@ -172,8 +171,7 @@ export class Operator {
     this.#suspended.clear()
   }
 
-  async #suspend(members: readonly Member[]): Promise<void> {
-    await this.#awaitViews()
+  #suspend(members: readonly Member[]): void {
     this.#note('suspend', members)
     for (const member of members) {
       member.signal('SIGSTOP')
@@ -183,46 +181,55 @@ export class Operator {
 
   async #stop(member: Member, signal: 'SIGINT' | 'SIGKILL'): Promise<void> {
     if (signal === 'SIGINT' && this.#suspended.has(member)) this.resume()
-    await this.#awaitViews()
     this.#note(signal, [member])
     this.up.delete(member)
     this.#suspended.delete(member)
     await member.stop(signal)
-    const hasLeft = member.log.includes('Handed over') && !member.log.includes('on disk')
-    // A suspended node misses the leave, and finds a dead member in its views when it resumes.
-    this.#hasChanged = !hasLeft || this.#suspended.size > 0
   }
 
-  /** Like a power cut: no node sees another die. */
-  async #killAll(): Promise<void> {
-    const members = [...this.up]
+  /** Like a power cut: none of the nodes sees another die. */
+  async #kill(members: readonly Member[]): Promise<void> {
     this.#note('SIGKILL together', members)
     for (const member of members) member.signal('SIGSTOP')
     await Promise.all(members.map((member) => member.stop('SIGKILL')))
-    this.up.clear()
-    this.#suspended.clear()
+    for (const member of members) {
+      this.up.delete(member)
+      this.#suspended.delete(member)
+    }
   }
 
-  /** Waits until no ring runs, or until its views cover the circle and can each lose a member. */
-  async #awaitViews(): Promise<void> {
-    if (!this.#hasChanged) return
-    this.resume()
+  /** Whether no ring runs, or its views cover the circle and can each lose a member. No node may be suspended. */
+  async #isAtRest(): Promise<boolean> {
     const up = [...this.up]
-    await vi.waitFor(
+    const pongs = await Promise.all(up.map((member) => member.call((client) => client.ping())))
+    const views = (await Promise.all(up.map((member) => member.views()))).flat()
+    // Nodes that miss no folder are about to start their ring.
+    if (views.length === 0) return pongs.every(({ unserved }) => unserved?.includes('gone'))
+    const isLive = ({ life }: { life: string }): boolean => pongs.some((pong) => pong.life === life)
+    const sorted = (side: 'start' | 'end'): string =>
+      views
+        .map((view) => view[side])
+        .sort()
+        .join()
+    const isWhole = views.every(({ members }) => members.every(isLive) && members.length >= Math.min(3, up.length))
+    return isWhole && sorted('start') === sorted('end')
+  }
+
+  /**
+   * Resolves to whether a node may start with a new folder, which leads to giving up one of its two. That loses writes
+   * if a range waits for the old one, and the guarantees exclude it.
+   */
+  #mayChangeFolder(): Promise<boolean> {
+    this.resume()
+    return vi.waitFor(
       async () => {
-        const pongs = await Promise.all(up.map((member) => member.call((client) => client.ping())))
-        const views = (await Promise.all(up.map((member) => member.views()))).flat()
-        // Nodes that miss no folder are about to start their ring.
-        if (views.length === 0) return expect(pongs.filter(({ unserved }) => !unserved?.includes('gone'))).toEqual([])
-        const lives = new Set(pongs.map(({ life }) => life))
-        const live = views.map(({ members }) => members.filter(({ life }) => lives.has(life)).length)
-        expect(views.map(({ members }) => members.length)).toEqual(live)
-        expect(Math.min(...live)).toBe(Math.min(3, up.length))
-        expect(views.map(({ start }) => start).sort()).toEqual(views.map(({ end }) => end).sort())
+        const pongs = await Promise.all([...this.up].map((member) => member.call((client) => client.ping())))
+        if (pongs.some(({ unservedCode }) => unservedCode === 'range-wait')) return false
+        expect(await this.#isAtRest()).toBe(true)
+        return true
       },
       { interval: 100 }
     )
-    this.#hasChanged = false
   }
 
   #shuffled(members: readonly Member[]): Member[] {
