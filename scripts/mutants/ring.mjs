@@ -32,7 +32,7 @@ export const RING = [
     ],
     [
       'a leaving node does not notify its neighbours',
-      'Promise.all(reachable.map(announce))',
+      'Promise.all(recipients.map(announce))',
       'Promise.resolve([])',
       'test/records/departure'
     ],

@@ -165,3 +165,23 @@ test('a leaving node gives its range to a foreign node as one view', async () =>
   await ring.leave(leaver)
   expect(successor.views()).toHaveLength(2)
 })
+
+test('with one copy, a leaving node passes on the view of a new owner that is cut off before it releases the node', async () => {
+  const ring = new MemoryRing({ latencyMs: 1 })
+  const nodes = [...'159d'].map((digit) => ring.make(`node-${digit}`, digit.repeat(40)))
+  const [before, leaver, newOwner, next] = nodes as [ChordNode, ChordNode, ChordNode, ChordNode]
+  await ring.startAll(nodes)
+  ring.network.lose = (method, to) => method === 'install' && [before, next].some(({ self }) => self.address === to)
+  const left = leaver.leave(5000, { abandonKeys: true })
+  await until(ring, () => newOwner.coordinates(leaver.self.id))
+  ring.network.cutOff(newOwner.self.address)
+  await ring.clock.run(10)
+  ring.network.lose = () => false
+  await ring.finish(left)
+  ring.crash(leaver)
+  await ring.clock.run(20_000)
+  expect(next.coordinates(leaver.self.id)).toBe(false)
+  ring.network.resume(newOwner.self.address)
+  await ring.settle()
+  expect(ring.events.filter((event) => event.type === 'view-changed' && event.lossy)).toEqual([])
+})

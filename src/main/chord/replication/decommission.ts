@@ -123,6 +123,7 @@ export class Decommission {
     router.close()
     // The last node stays in the roster, so that one node has the right to start the ring again.
     const restart = this.#deps.ring.isAlone ? undefined : this.#deps.restart()
+    this.#passOnCutOffViews(membership.farewellRecipients())
     await membership.farewell()
     if (restart !== undefined) await membership.unlessStopped(restart.withdraw())
     const outcome = { complete: keysAtRisk === 0, handedOver, keysAtRisk, stays: false }
@@ -192,9 +193,18 @@ export class Decommission {
     for (const id of new Set([...coordinators, ...members, ...ring.state.succ])) {
       if (id !== replica.incarnation.id) peers.send(id, 'retire', { from: replica.incarnation })
     }
-    // This node may be the last one that knows who holds a range on the other side of a partition.
-    const cutOff = known.map(({ view }) => view).filter(({ members }) => members.every(({ id }) => peers.isSilent(id)))
-    if (cutOff.length > 0) peers.send(ring.head, 'install', { views: [...new Set(cutOff)] })
+    this.#passOnCutOffViews([ring.head])
+  }
+
+  /** This node may be the last one that knows who holds a range on the other side of a partition. */
+  #passOnCutOffViews(recipients: readonly Id[]): void {
+    const { replica, peers } = this.#deps
+    const isCutOff = ({ members }: View): boolean => {
+      const others = members.filter(({ id }) => id !== replica.incarnation.id)
+      return others.length > 0 && others.every(({ id }) => peers.isSilent(id))
+    }
+    const views = [...new Set(replica.state.known.map(({ view }) => view).filter(isCutOff))]
+    if (views.length > 0) for (const id of recipients) peers.send(id, 'install', { views })
   }
 
   /** Why the node cannot leave yet; null if it can. */

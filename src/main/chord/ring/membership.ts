@@ -239,21 +239,27 @@ export class Membership {
     this.#whenServing = null
   }
 
-  /** Announces the leave to every node that may point here: the neighbours and all connected peers. */
+  /** The reachable nodes that may point here: the neighbours and all connected peers. */
+  farewellRecipients(): Id[] {
+    const { ring, peers, self } = this.#deps
+    const linked = peers.known().filter(({ id }) => peers.isLinked(id))
+    const recipients = new Set([ring.state.pred, ...ring.state.succ, ...linked.map((ref) => ref.id)])
+    recipients.delete(self.id)
+    return [...recipients].filter((id) => peers.ref(id).address !== '' && !peers.isDown(id))
+  }
+
+  /** Announces the leave. */
   async farewell(): Promise<void> {
     const { ring, peers, self, clock } = this.#deps
     const successors = ring.state.succ.map((id) => peers.ref(id))
     const request = { node: self, predecessor: peers.ref(ring.state.pred), successors }
-    const linked = peers.known().filter(({ id }) => peers.isLinked(id))
-    const recipients = new Set([ring.state.pred, ...ring.state.succ, ...linked.map((ref) => ref.id)])
-    recipients.delete(self.id)
+    const recipients = this.farewellRecipients()
     this.#begin()
     this.#hasAnnouncedLeave = true
     ring.exit()
-    const reachable = [...recipients].filter((id) => peers.ref(id).address !== '' && !peers.isDown(id))
     const announce = (id: Id): Promise<unknown> => peers.call(id, 'leaving', request).catch(() => null)
     // A silent peer must not block the leave.
-    const all = this.#within(() => Promise.all(reachable.map(announce)))
+    const all = this.#within(() => Promise.all(recipients.map(announce)))
     await this.unlessStopped(withTimeout(clock, all, peers.leastTimeoutMs))
   }
 
