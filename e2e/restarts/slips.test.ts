@@ -48,7 +48,7 @@ describe.skipIf(process.platform === 'win32')('a mistyped', () => {
     for (const member of [a, c]) await member.start()
     await expect
       .poll(() => a.log)
-      .toContain(`${b.address} had several folders: run that node with the one that it served`)
+      .toContain(`${b.address} had several folders: run that node with the one that it had when`)
     // Until `a` has heard from `c`, its command has a placeholder.
     await expect.poll(() => goneIn(a.log)).toContain(b.address)
 

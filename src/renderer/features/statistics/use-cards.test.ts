@@ -9,7 +9,9 @@ test.each([
   [[true, false, true, false], '4 requests, without the 2 that failed'],
   [[false], 'request, which failed']
 ])('the heading counts the failed requests among %j', (outcomes, words) => {
-  const lookups = outcomes.map((ok, seq) => ({ seq, ok, atMs: 100, tookMs: 1, path: pathOfHops(1) }) as LoggedLookup)
+  const lookups = outcomes.map(
+    (ok, i) => ({ seq: i + 1, ok, atMs: 100, tookMs: 1, path: pathOfHops(1) }) as LoggedLookup
+  )
   const lab = { ...EMPTY_LAB, nodes: [nodeView('a'.repeat(40))], lookups }
   expect(cardsOf(cardInputs(lab), true).sample).toBe(words)
 })
