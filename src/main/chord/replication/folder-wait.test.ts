@@ -182,6 +182,28 @@ test('the death of a holder without a folder is reported as a loss', async () =>
   expect(lossReports(ring)).toEqual(['lost'])
 })
 
+test('the death of a holder whose folder had left before is reported as a loss', async () => {
+  const ring = await filled('abc', { replicas: 1 })
+  await ring.stop('c')
+  await ring.run('c', { hasFolder: false })
+  ring.kill('c')
+  await ring.clock.run(10_000)
+  expect(lossReports(ring)).toEqual(['lost'])
+})
+
+test('the replacement of a folder that was declared gone reports a loss', async () => {
+  const ring = await filled('abc', { replicas: 1 })
+  ring.kill('bc')
+  await ring.clock.run(10_000)
+  await ring.declare('a', 'c', true)
+  ring.replaceFolder('c')
+  await ring.run('c')
+  await ring.run('b')
+  const views = ring.events.filter((one) => one.type === 'view-changed' && one.lossy && one.end === ring.hash('c'))
+  expect(views).not.toEqual([])
+  expect(views).not.toContainEqual(expect.objectContaining({ recovered: true }))
+})
+
 test.each(['succeeds', 'is given up'])('a fetch that keeps failing is reported, until it %s', async (end) => {
   const ring = await filled('abc')
   ring.kill('bc')
