@@ -3,7 +3,7 @@ import { type Id, type IdSpace, widthsOfBytes } from '../../../shared/ring/ids'
 import { MAX_NODES } from '../../../shared/ring/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
 import { reportedProblem } from '../../../shared/wording/node-problems'
-import { awaitedNodes } from '../../../shared/wording/range-waits'
+import { silentIn } from '../../../shared/wording/range-waits'
 import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { inParallel } from '../../util/parallel'
@@ -96,7 +96,7 @@ export class Attachment {
   async #listSilent(): Promise<void> {
     const named = [...this.nodes.values()]
       .filter(({ answers }) => answers)
-      .flatMap(({ view }) => [...(view.silent ?? []), ...awaitedNodes(view.waits ?? [])])
+      .flatMap(({ view }) => [...(view.silent ?? []), ...silentIn(view.waits ?? [])])
     for (const ref of named) if (this.#isNew(ref)) await this.#add(ref, null)
   }
 

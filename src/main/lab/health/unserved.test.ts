@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { blankView } from '../../../shared/model/node-view'
-import { withProblems } from './unserved'
+import { silentNodes, withProblems } from './unserved'
 
 const HEALING = { level: 'healing', sentence: 'Healing', short: 'Healing' } as const
 const RUNNING = blankView({ id: 'a1', address: '127.0.0.1:1' }, 'running', 0)
@@ -10,4 +10,10 @@ const EXPIRED = { ...RUNNING, reason: 'token expired: 3 s ago', reasonCode: 'tok
 test('an expired token replaces the summary of a ring that seems to heal, and a full disk does not', () => {
   expect(withProblems(HEALING, [FULL, EXPIRED]).short).toBe('Token expired')
   expect(withProblems(HEALING, [FULL]).short).toBe('Healing')
+})
+
+test('a node whose folder is awaited is not called silent', () => {
+  const wait = { start: '10', end: '20', nodes: [{ id: '20', address: '127.0.0.1:2' }] }
+  expect(silentNodes([RUNNING], [{ ...wait, reason: 'holders' }])).toEqual(wait.nodes)
+  expect(silentNodes([RUNNING], [{ ...wait, reason: 'folders' }])).toEqual([])
 })

@@ -2,7 +2,7 @@
 import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
 import { headlineOf } from '../../../shared/wording/node-problems'
-import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
+import { awaitedNodes, silentIn, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
 import { capitalized, plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
 
@@ -19,11 +19,11 @@ export function unservedRanges(live: readonly NodeView[]): RangeWait[] {
   return waits.filter((wait) => !served.some(({ start, end }) => inArc(start, wait.end, end)))
 }
 
-/** The nodes that `waits` name, and those that may hold up a range later. The lab knows that a live node is not lost. */
+/** The silent nodes that `waits` name, and those that may hold up a range later. The lab knows that a live node is not lost. */
 export function silentNodes(live: readonly NodeView[], waits: readonly RangeWait[]): NodeRef[] {
   const reported = live.flatMap((node) => node.silent ?? [])
   const liveIds = new Set(reported.length === 0 ? [] : live.map(({ id }) => id))
-  const all = [...awaitedNodes(waits), ...reported.filter(({ id }) => !liveIds.has(id))]
+  const all = [...silentIn(waits), ...reported.filter(({ id }) => !liveIds.has(id))]
   return [...new Map(all.map((node) => [node.id, node])).values()]
 }
 
