@@ -24,11 +24,13 @@ test('five quick joins have one count', async ({ win }) => {
   await expectJoined(win, 5)
 })
 
-test('adding 50 nodes is one episode', async ({ win }) => {
+test('adding 50 nodes is one episode, also after a reload', async ({ win }) => {
   await win.command('Add many')
   await win.page.getByRole('dialog').locator('input').first().fill('50')
   await win.page.keyboard.press('Enter')
   await expectJoined(win, 50)
+  await win.page.reload()
+  await expect(win.outcome).toContainText('50 nodes joined')
 })
 
 test('New ring and Restore leave out the nodes that are down', async ({ win, lab, seed }) => {

@@ -27,9 +27,6 @@ interface SummaryState {
 const NOTHING: SummaryState = { source: '', lastSeq: 0, summaries: NO_SUMMARIES }
 const store = createStore<SummaryState>(NOTHING)
 
-/** How many recent events to read when the ring changes. */
-const MOST_EVENTS = 1_500
-
 /** Keeps the summaries up to date. Call it from one component only, or events would count twice. */
 export function useSummaries(): void {
   useEffect(() => pacer.subscribe(grow), [])
@@ -80,7 +77,7 @@ function grow(): void {
   store.update((before) => {
     const base = before.source === source ? before : NOTHING
     const isNew = base.lastSeq === 0
-    const fresh = isNew ? newerThan(events, ring.afterSeq, MOST_EVENTS) : newerThan(events, base.lastSeq, Infinity)
+    const fresh = newerThan(events, isNew ? ring.afterSeq : base.lastSeq)
     if (fresh.length === 0 && base === before) return before
     return {
       ...base,
@@ -92,8 +89,8 @@ function grow(): void {
 }
 
 /** `events` must be in order. */
-function newerThan(events: readonly Recorded[], seq: number, most: number): readonly Recorded[] {
+function newerThan(events: readonly Recorded[], seq: number): readonly Recorded[] {
   let from = events.length
-  while (from > 0 && events.length - from < most && (events[from - 1]?.seq ?? 0) > seq) from--
+  while (from > 0 && (events[from - 1]?.seq ?? 0) > seq) from--
   return events.slice(from)
 }
