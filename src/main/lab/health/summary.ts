@@ -86,20 +86,16 @@ export function idealSummary({
   // This comes first, because the top bar truncates a long summary.
   const lead = external === 0 ? nodes : `${nodes} · ${external} more that this lab does not run`
   const shortLead = external === 0 ? nodes : `${nodes} · ${external} external`
+  const replicas = isPartial ? '' : replicasClause(keys, replicaCounts)
+  const fingers = plural(fingersWrong, 'finger')
+  const state = fingersWrong === 0 ? `${keyCountWords(keys, isPartial)}${replicas}` : `${fingers} still settling`
   if (onDisk !== undefined) {
     const { sentence, short } = withKeysOnDisk(`${plural(lost, 'key')} lost`, lost, onDisk)
-    return { sentence: `${lead} · ring ideal · ${sentence}`, short }
+    return { sentence: `${lead} · ring ideal · ${sentence} · ${state}`, short }
   }
   const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
-  const replicas = isPartial ? '' : replicasClause(keys, replicaCounts)
-  if (fingersWrong === 0)
-    return {
-      sentence: `${lead} · ring ideal · ${keyCountWords(keys, isPartial)}${replicas}${end}`,
-      short: `${shortLead} · ideal`
-    }
-  const fingers = plural(fingersWrong, 'finger')
-  const short = `${shortLead} · ${fingers} settling`
-  return { sentence: `${lead} · ring ideal · ${fingers} still settling${end}`, short }
+  const short = `${shortLead} · ${fingersWrong === 0 ? 'ideal' : `${fingers} settling`}`
+  return { sentence: `${lead} · ring ideal · ${state}${end}`, short }
 }
 
 export function ownerlessSummary(ranges: number): Summary {
