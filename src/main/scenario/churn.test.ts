@@ -59,6 +59,7 @@ test.each([
   [{ settings: { bits: 4 } }, 'too few ids for churn: the ring may grow to 28 nodes, and 4 bits give 16'],
   [{ nodes: 900 }, 'too many nodes for churn: the ring may grow to 1179 (limit 1024)'],
   [{ steps: [{ churn: CHURN }] }, 'churn ends with the last step'],
+  [{ steps: [{ churn: CHURN, expect: { ring: 'ideal' } }] }, 'churn ends with the last step'],
   [{ mutants: { 'original-2001': 'D4' } }, 'action not supported by mutants: churn']
 ])('churn is refused with %j', (fields, message) => {
   expect(() => read(fields)).toThrow(message)
