@@ -83,6 +83,7 @@ async function casesOf(lab: ServedLab): Promise<Case[]> {
     ['record.batches', '', (n) => ({ afterMs: before(n) - 1000, toMs: atMs })],
     ['record.trace', '', (n) => ({ trace, effects: true, limit: 2000 - (n % 1000) })],
     ['record.lookup', '', (n) => ({ lookup: String(Number(lookup) + n) })],
+    ['record.requests', '', (n) => ({ beforeSeq: seq - (n % 1000) })],
     ['record.history', '', (n) => ({ node: nodeOf(n), fromMs: n })],
     [WALKTHROUGH_COMMAND, '', (n) => ({ subject: { ...subject, n } })]
   ]
