@@ -1,4 +1,4 @@
-# Tests each push, each suite on the systems that it fits; a tag such as v0.9.0 also builds the installers and puts them into a draft release.
+# Tests each push, each suite on the systems that it fits; a tag such as v0.10.0 also builds the installers and puts them into a draft release.
 name: build
 
 on:
@@ -60,7 +60,7 @@ jobs:
         working-directory: dist
         run: |
           sudo apt-get update
-          yes | sudo apt install ./torus-lab-0.9.0-amd64.deb
+          yes | sudo apt install ./torus-lab-0.10.0-amd64.deb
           torus-lab --version
       - if: failure()
         uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2

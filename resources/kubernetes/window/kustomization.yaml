@@ -5,4 +5,4 @@ resources:
 images:
   - name: torus-lab
     newName: registry.example/torus-lab
-    newTag: 0.9.0
+    newTag: 0.10.0
