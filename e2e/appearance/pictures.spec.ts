@@ -260,6 +260,7 @@ test.describe('on a real ring', () => {
     await lesson.getByRole('textbox').fill('9b')
     await lesson.getByRole('button', { name: 'Show' }).click()
     await expect(page.locator('[data-answer=truth]')).toBeVisible()
+    await expect(page.getByRole('region', { name: 'Path' })).toBeVisible()
     await compare(win, 'answer')
   })
 })

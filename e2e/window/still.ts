@@ -103,6 +103,7 @@ class Steady {
           ...state,
           atMs: AT_MS,
           startedAt: 0,
+          ring: ring(state.ring),
           nodes: state.nodes.map((node) => this.#node(node)),
           transfers: state.transfers.map(transfer),
           tasks: [],
@@ -123,6 +124,7 @@ class Steady {
         return isAdding || CAPTIONED.has(event.type) ? [{ ...event, atMs: AT_MS }] : []
       }),
       rpcs: 0,
+      ...(update.ring === undefined ? {} : { ring: ring(update.ring) }),
       ...(update.health === undefined ? {} : { health: health(update.health) })
     }
   }
@@ -151,6 +153,9 @@ class Steady {
     }
   }
 }
+
+/** The lab may have run for longer than AT_MS, and a ring must not start after its requests. */
+const ring = (start: LabState['ring']): LabState['ring'] => ({ ...start, atMs: 0 })
 
 const transfer = (view: TransferView): TransferView => ({
   ...view,
