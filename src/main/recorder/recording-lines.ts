@@ -2,6 +2,7 @@
  * Encodes the blocks of a recording as one checksummed line each. A truncated file is intact up to its last line, and a
  * flipped bit costs only one block. In a version 2 snapshot these lines follow the document.
  */
+import type { DerivedRing } from '../../shared/model/older-rings'
 import type { Timeline } from '../../shared/recording/types'
 import { BLOCK_START, KEYS_START } from '../../shared/recording/text'
 import { MAX_OPENED_RECORDING_BYTES } from '../../shared/ring/limits'
@@ -40,6 +41,8 @@ export interface ReadRecording {
   /** The key spans, oldest first. */
   keys: PackedKeys[]
   errors: string[]
+  /** What the events before the first block say about the ring. A span of an older release does not know its start. */
+  before?: DerivedRing
 }
 
 interface Line {

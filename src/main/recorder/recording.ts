@@ -70,7 +70,7 @@ export class Recording {
   }
 
   /** Restores a recording from blocks; it ends with the last one. Throws if there are none. */
-  static ofBlocks(parts: readonly BlockParts[]): Recording {
+  static ofBlocks(parts: readonly BlockParts[], before = NOTHING_DERIVED): Recording {
     const blocks = parts.map(({ bounds, detail, body, calls }) =>
       Block.ofPacked(bounds, detail, viewOf(body), calls === null ? null : viewOf(calls))
     )
@@ -80,7 +80,7 @@ export class Recording {
     recording.#blocks = blocks
     recording.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
     recording.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
-    let derived = NOTHING_DERIVED
+    let derived = before
     for (const [i, { timeline }] of parts.entries()) {
       recording.#timeline.join(timeline)
       recording.#derived.set(blocks[i] as Block, derived)

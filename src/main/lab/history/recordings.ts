@@ -38,9 +38,9 @@ export class Recordings {
   }
 
   /** Opens a recording. Returns null if none of its blocks is intact. */
-  open({ blocks, keys, errors }: ReadRecording): OpenedRecording | null {
+  open({ blocks, keys, errors, before }: ReadRecording): OpenedRecording | null {
     if (blocks.length === 0) return null
-    const recording = Recording.ofBlocks(blocks)
+    const recording = Recording.ofBlocks(blocks, before)
     const of = `opened-${++this.#count}`
     let made: Promise<RecordedKeys | null> | undefined
     this.#opened.set(of, {

@@ -1,6 +1,7 @@
 /**
  * The lab's CPU-heavy jobs: parsing, exporting and running forks. They are plain functions, so a worker can run them.
  */
+import { derivedAfter, NOTHING_DERIVED } from '../../../shared/model/older-rings'
 import type { LabState } from '../../../shared/model/types'
 import type { Snapshot } from '../../../shared/formats/snapshot'
 import { jsonParts } from '../../../shared/formats/json-parts'
@@ -72,7 +73,7 @@ function readWhole(text: string): SnapshotRead {
   const { document, record } = splitRecord(text)
   const { value } = readJson(document)
   const snapshot = readSnapshot(value, hashId)
-  const read = record === null ? null : readLines(record, snapshot.lab)
+  const read = record === null ? null : withEarlierEvents(readLines(record, snapshot.lab), snapshot)
   const warning = changeOf(value)
   // A document that was edited no longer agrees with its recording.
   const state = (warning === undefined ? recordedState(snapshot, read) : null) ?? snapshotState(snapshot)
@@ -82,6 +83,12 @@ function readWhole(text: string): SnapshotRead {
     record: read,
     ...(warning === undefined ? {} : { warning })
   }
+}
+
+function withEarlierEvents(read: ReadRecording, { events }: Snapshot): ReadRecording {
+  const afterSeq = read.blocks[0]?.bounds.afterSeq ?? 0
+  const earlier = events.filter(({ seq }) => seq <= afterSeq)
+  return { ...read, before: derivedAfter(NOTHING_DERIVED, earlier) }
 }
 
 /** An older document names no owners. Its checksum would not cover them, so the result has none. */
@@ -94,7 +101,7 @@ function withDerivedOwners(snapshot: Snapshot, state: LabState): Snapshot {
 /** The state of the document's moment, from the recording that follows it. Null if that lacks the moment. */
 function recordedState({ lab: { atMs, seq } }: Snapshot, read: ReadRecording | null): LabState | null {
   if (read === null || read.blocks.length === 0) return null
-  const { state } = Recording.ofBlocks(read.blocks).at(atMs)
+  const { state } = Recording.ofBlocks(read.blocks, read.before).at(atMs)
   // The block of that moment may be damaged.
   return state.seq >= seq && state.atMs <= atMs ? { ...state, atMs } : null
 }

@@ -35,3 +35,21 @@ test('every moment and batch of an older recording knows the reset before it', a
   ])
   expect(older.batches(0, Infinity, Infinity).flatMap((batch) => batch.ring ?? [])).toEqual([ring])
 })
+
+test('an older span that begins after a reset gets the start of its ring from the document', async () => {
+  const lab = virtualLab()
+  onTestFinished(() => lab.close())
+  await ok(lab, 'lab.start', { count: 2 })
+  await ok(lab, 'lab.reset', { confirm: true })
+  await ok(lab, 'lab.start', { count: 2 })
+  await settled(lab, 2)
+  await lab.model.record.packed(0, Infinity)
+  await lab.time.pass(30_000)
+  const { afterSeq } = lab.model.state().ring
+  const document = JSON.stringify(await ok(lab, 'snapshot.export', {}))
+  const later = (await lab.model.record.packed(0, Infinity)).filter(({ bounds }) => bounds.afterSeq > afterSeq)
+  const lines = await Promise.all(later.map(withoutRings))
+  const { record } = await ok(lab, 'snapshot.read', { text: [document, ...lines].join('\n') })
+  const { state } = await ok(lab, 'record.moment', { of: record!.of, atMs: record!.toMs })
+  expect(state.ring.afterSeq).toBe(afterSeq)
+})
