@@ -35,6 +35,13 @@ describe.skipIf(process.platform === 'win32')('a ring of processes that has lost
     expect(logs).not.toContain('may be lost')
   })
 
+  test('tells a script that a node which has returned is waiting', async () => {
+    const { killed } = await withoutMajority()
+    const [first] = killed
+    await first.start([...first.args, '--json'])
+    await expect.poll(() => first.log).toMatch(/^\{"event":"waiting",.*"missing":\[/m)
+  })
+
   test('serves again after `gone`, which says what may be lost', async () => {
     const { ring, survivor, killed, at } = await withoutMajority()
     const [lost, ...others] = killed
