@@ -217,6 +217,12 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
       ])
   })
 
+  test('need no attention for an archive that the command runs', async () => {
+    create('../zipapp/fails', { files: { 'app.zip': zip({ '__main__.py': BROKEN }) } })
+    const rows = await rowsOf(`zipapp/fails --program "${PYTHON} app.zip"`, `--levels "${STORE}"`)
+    expect(rows).toMatchObject([{ status: 'graded', score: '0' }])
+  })
+
   test('need attention if they fail without their virtual environment', async () => {
     const files = { ...PLAIN, ...environment('.venv'), '.venv/lib/python3.11/site-packages/extra.py': '' }
     const lazy = NODE.replace('node.store[body["key"]] = ', 'import extra; node.store[body["key"]] = ')

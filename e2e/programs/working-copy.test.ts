@@ -177,13 +177,16 @@ test('a copy lacks all of `venv` and `.venv`, unless such a folder is no virtual
   expect(['.venv', 'a/venv'].filter((name) => existsSync(join(root, name)))).toEqual([])
 })
 
-test('the `activate` script of a copy does not lead to the original environment', async () => {
+test('the `activate` script of a copy leads neither to the original environment nor to the grader’s packages', async () => {
   const folder = folderOf({ 'env/pyvenv.cfg': '', 'env/bin/activate': '' })
   const scriptFor = (top: string) => `VIRTUAL_ENV=${join(top, 'env')}\nexport PYTHONPATH=src\n`
   writeFileSync(join(folder, 'env/bin/activate'), scriptFor(folder))
+  utimesSync(join(folder, 'env/bin/activate'), 1000, 1000)
   const root = join(fresh(), 'files')
   await copyFolder(folder, root, true)
-  expect(readFileSync(join(root, 'env/bin/activate'), 'utf8')).toBe(scriptFor(root))
+  const copy = join(root, 'env/bin/activate')
+  expect(readFileSync(copy, 'utf8')).toBe(`${scriptFor(root)}\nexport PIP_REQUIRE_VIRTUALENV=1\n`)
+  expect(statSync(copy).mtimeMs).toBe(1_000_000)
   expect(readFileSync(join(folder, 'env/bin/activate'), 'utf8')).toBe(scriptFor(folder))
 })
 
@@ -191,6 +194,14 @@ test('a copy keeps a program that lies in `venv` beside its pyvenv.cfg', async (
   const folder = folderOf({ 'venv/pyvenv.cfg': '', 'venv/bin/python': '', 'venv/node.py': '' })
   const { files } = await copyFolder(folder, join(fresh(), 'files'), true)
   expect(files.toSorted()).toEqual(['venv/node.py', 'venv/pyvenv.cfg'])
+})
+
+test('a copy keeps a package that lies in `venv`, but no `venv` for the sake of installed files', async () => {
+  const installed = { 'venv/pyvenv.cfg': '', 'venv/bin/tool.py': '', 'venv/lib/python3.15/site-packages/extra.py': '' }
+  const filesOf = async (files: Record<string, string>) =>
+    (await copyFolder(folderOf(files), join(fresh(), 'files'), true)).files
+  expect(await filesOf({ ...installed, 'venv/src/node.py': '' })).toContain('venv/src/node.py')
+  expect(await filesOf({ ...installed, 'node.py': '' })).toEqual(['node.py'])
 })
 
 describe.skipIf(lacks('python3'))('a program', () => {

@@ -83,7 +83,7 @@ export async function prepare(
   for (const [alias, file] of aliases) if (saved.has(file)) addAlias(pathBelow(root, file), pathBelow(root, alias))
   const all = [
     ...remarks,
-    ...(unpacks ? [] : archiveRemarks(own)),
+    ...(unpacks ? [] : archiveRemarks(unnamed(own, recipes))),
     ...firstFew(errors, 'were not unpacked'),
     ...firstFew(
       [...repeated].map((file) => `Of two different files ${file}, the last was used.`),
@@ -100,7 +100,7 @@ export async function prepare(
       file === name || file?.startsWith(`${name}.unpacked/`) === true
     const uploads = superseded.filter(holdsFile).map(({ upload }) => `the earlier upload ${upload}`)
     const twin = file !== null && repeated.has(file) ? ['another file of the same name'] : []
-    const unopened = unpacks ? [] : own.filter(isArchive)
+    const unopened = unpacks ? [] : unnamed(own, recipes).filter(isArchive)
     return { ...located, file: file && shown(file), unused: [...unused.map(shown), ...uploads, ...twin, ...unopened] }
   }
   const sources = new Sources(root, own, [])
@@ -124,16 +124,23 @@ export async function inspect(folder: string, recipe: Recipe): Promise<Prepared 
   if (program === null || needsComposedAccents(folder, files, sources)) return null
   const used = program.file === null ? [] : sources.usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
+  const others = unnamed(files, [recipe])
   return {
-    program: { ...program, unused: [...program.unused, ...files.filter(isArchive)] },
+    program: { ...program, unused: [...program.unused, ...others.filter(isArchive)] },
     files,
-    remarks: [...archiveRemarks(files), ...program.remarks],
+    remarks: [...archiveRemarks(others), ...program.remarks],
     firstError: undefined,
     mayLackCode: false,
     outsideLinks: [],
     namedLinks: [],
     environments: []
   }
+}
+
+/** The files that no command names. A command may run an archive, as `python app.zip` does. */
+function unnamed(files: readonly string[], recipes: readonly Recipe[]): string[] {
+  const named = recipes.flatMap(filesOf)
+  return files.filter((file) => !named.includes(file))
 }
 
 /** Lists a zip archive that may hold a class. One inside another archive is first copied to `copy`. */
