@@ -9,6 +9,8 @@ import type { Batch } from '../../shared/model/schemas/stream'
 
 /** One hour. */
 const MOST_SECONDS = 3600
+/** Trimming reads all marks and requests, which would cost more than a single request does. */
+const MOST_UNTRIMMED = 500
 
 type Request = Extract<Recorded, { type: 'lookup' }>
 
@@ -23,6 +25,7 @@ export class TimelineWriter {
   /** The marks and the requests, which other events must not push out. */
   #marks: Recorded[] = []
   #requests: Request[] = []
+  #untrimmed = 0
 
   /** `load` holds the counters before the first batch. */
   constructor(load: LoadView) {
@@ -61,6 +64,7 @@ export class TimelineWriter {
 
   /** The timeline, with the last `most` events, after the older ones among the last `mostMarks` marks of each kind. */
   read(most = MAX_LOGGED_EVENTS, mostMarks = MAX_MARKS): Timeline {
+    this.#trim()
     const recent = most === 0 ? [] : this.#events.slice(-most)
     const older = lastMarks(this.#marks, mostMarks).filter(({ seq }) => seq < (recent[0]?.seq ?? Infinity))
     const events = [...older, ...recent]
@@ -74,15 +78,24 @@ export class TimelineWriter {
 
   /** The `lookup` events of the last requests before event `beforeSeq`, oldest first. */
   requests(beforeSeq = Infinity): Recorded[] {
+    this.#trim()
     const earlier = this.#requests.filter(({ seq }) => seq < beforeSeq)
     return lastRequests(earlier, MAX_LISTED_REQUESTS, lookupOf)
   }
 
   #retain(events: readonly Recorded[]): void {
     const [marks, requests] = [events.filter(isMark), events.filter((event) => event.type === 'lookup')]
-    if (marks.length > 0) this.#marks = lastMarks([...this.#marks, ...marks], MAX_MARKS)
-    if (requests.length > 0)
-      this.#requests = lastRequests([...this.#requests, ...requests], MAX_RECORDED_REQUESTS, lookupOf)
+    for (const mark of marks) this.#marks.push(mark)
+    for (const request of requests) this.#requests.push(request)
+    this.#untrimmed += marks.length + requests.length
+    if (this.#untrimmed > MOST_UNTRIMMED) this.#trim()
+  }
+
+  #trim(): void {
+    if (this.#untrimmed === 0) return
+    this.#marks = lastMarks(this.#marks, MAX_MARKS)
+    this.#requests = lastRequests(this.#requests, MAX_RECORDED_REQUESTS, lookupOf)
+    this.#untrimmed = 0
   }
 
   #secondOf(ms: number): SecondSample {
