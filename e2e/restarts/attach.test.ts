@@ -89,3 +89,28 @@ test('an attached lab starts no node until a restarting ring serves', async () =
   await ring.expectWhole()
   await expect.poll(async () => (await send('node.restart', { node })).status).toBe(200)
 })
+
+// Windows cannot suspend a process.
+test.skipIf(process.platform === 'win32')(
+  'a lab that attaches while a range waits for folders warns that its export may lack keys',
+  async () => {
+    const ring = await ProcessRing.start(4, true)
+    const [survivor, ...killed] = ring.members as [Member, ...Member[]]
+    await ring.write(survivor)
+    // None of them may see another die.
+    for (const member of killed) member.signal('SIGSTOP')
+    await Promise.all(killed.map((member) => member.stop('SIGKILL')))
+    await expect.poll(() => survivor.log).toContain('not served until all data folders')
+    const env = { TORUS_LAB_TOKEN: TOKEN, TORUS_LAB_RING_TOKEN: mintToken(SECRET, 'admin') }
+    const lab = startProgram(process.execPath, [CLI, 'attach', survivor.address, '--no-open', '--port', '0'], env)
+    onTestFinished(async () => {
+      lab.child.kill('SIGKILL')
+      await lab.ended
+    })
+    await lab.prints(/The ring of/)
+    const [url] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+/)
+    const options = { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` }, body: '{}' }
+    const reply = await fetch(`${url}/api/lab/snapshot.export`, options)
+    expect(await reply.json()).toMatchObject({ warning: expect.stringContaining('a range waited for data folders') })
+  }
+)

@@ -55,6 +55,9 @@ export function exportWarning(facts: ExportFacts, sizes: ExportSizes): SnapshotW
 function ringProblems(facts: ExportFacts): Problem[] {
   const { state, keysError } = facts
   const hasNotStarted = state.nodes.length === 0 && state.health.unserved !== undefined
+  const waitsForFolders = state.nodes.some(
+    (node) => LIVE_STATES.includes(node.state) && node.waits?.some(({ reason }) => reason === 'folders')
+  )
   return [
     ...problemsOf('temporary-ring', [
       state.aside !== undefined && 'holds a temporary ring, not the one that is set aside'
@@ -63,6 +66,7 @@ function ringProblems(facts: ExportFacts): Problem[] {
     ...problemsOf('unknown-keys', [
       facts.isRefilling && 'was taken while the ring was being filled, so it may lack keys',
       awaitsFolders(state.nodes) && 'was taken while the ring was restarting, so it may lack keys',
+      waitsForFolders && 'was taken while a range waited for data folders, so it may lack keys',
       keysError !== undefined && state.keys > 0 && `lacks all ${plural(state.keys, 'key')} of its moment (${keysError})`
     ]),
     ...downProblems(facts),
