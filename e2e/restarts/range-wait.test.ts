@@ -40,6 +40,8 @@ describe.skipIf(process.platform === 'win32')('a ring of processes that has lost
     const [first] = killed
     await first.start([...first.args, '--json'])
     await expect.poll(() => first.log).toMatch(/^\{"event":"waiting",.*"missing":\[/m)
+    const dead = first.log.match(/^\{"event":"peer-dead",.*?"peer":"\w+"/gm) ?? []
+    expect(dead).toEqual([...new Set(dead)])
   })
 
   test('serves again after `gone`, which says what may be lost', async () => {
