@@ -177,7 +177,7 @@ test('a copy lacks all of `venv` and `.venv`, unless such a folder is no virtual
   expect(['.venv', 'a/venv'].filter((name) => existsSync(join(root, name)))).toEqual([])
 })
 
-test('the `activate` script of a copy leads neither to the original environment nor to the grader’s packages', async () => {
+test('the `activate` script of a copy does not lead to the original environment, and keeps its time', async () => {
   const folder = folderOf({ 'env/pyvenv.cfg': '', 'env/bin/activate': '' })
   const scriptFor = (top: string) => `VIRTUAL_ENV=${join(top, 'env')}\nexport PYTHONPATH=src\n`
   writeFileSync(join(folder, 'env/bin/activate'), scriptFor(folder))
@@ -185,7 +185,7 @@ test('the `activate` script of a copy leads neither to the original environment 
   const root = join(fresh(), 'files')
   await copyFolder(folder, root, true)
   const copy = join(root, 'env/bin/activate')
-  expect(readFileSync(copy, 'utf8')).toBe(`${scriptFor(root)}\nexport PIP_REQUIRE_VIRTUALENV=1\n`)
+  expect(readFileSync(copy, 'utf8')).toBe(scriptFor(root))
   expect(statSync(copy).mtimeMs).toBe(1_000_000)
   expect(readFileSync(join(folder, 'env/bin/activate'), 'utf8')).toBe(scriptFor(folder))
 })
@@ -201,7 +201,7 @@ test('a copy keeps a package that lies in `venv`, but no `venv` for the sake of 
   const filesOf = async (files: Record<string, string>) =>
     (await copyFolder(folderOf(files), join(fresh(), 'files'), true)).files
   expect(await filesOf({ ...installed, 'venv/src/node.py': '' })).toContain('venv/src/node.py')
-  expect(await filesOf({ ...installed, 'node.py': '' })).toEqual(['node.py'])
+  expect(await filesOf({ ...installed, 'venv/src/dep/setup.py': '', 'node.py': '' })).toEqual(['node.py'])
 })
 
 describe.skipIf(lacks('python3'))('a program', () => {

@@ -8,6 +8,9 @@ import { isForeignFolder } from './locate'
 
 const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\/(python|pip)[\d.]*(\.\w+)?)$/i
 
+/** Where pip puts files in a virtual environment. It checks out an editable package into `src/NAME`. */
+const INSTALLED_FILES = ['{bin,Scripts,lib,lib64,Lib,include,Include,share,etc}/**', 'src/*/**/*.py']
+
 /** The paths have `/` between their parts. */
 export interface Copy {
   /** The regular files of the copy. */
@@ -53,7 +56,7 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   // The copy must be repaired, built and removed, even if the original is read-only.
   for (const [name, stats] of copied)
     chmodSync(join(root, name), (stats.mode & 0o777) | (stats.isFile() ? 0o600 : 0o700))
-  for (const [name, stats] of copied) if (stats.isFile()) adaptActivation(name, stats, [top, resolve(folder)], root)
+  for (const [name, stats] of copied) if (stats.isFile()) redirectActivation(name, stats, [top, resolve(folder)], root)
   for (const [name, target] of redirected) symlinkSync(target, join(root, name), linkTypeFor(join(top, name)))
   // `cp` keeps only the times of files, and a folder can be a target of `make` too.
   for (const [name, stats] of copied) if (stats.isDirectory()) utimesSync(join(root, name), stats.atime, stats.mtime)
@@ -62,20 +65,15 @@ export async function copyFolder(folder: string, root: string, keepsLitter: bool
   return { files, folders, links, outsideLinks, environments }
 }
 
-/**
- * An environment's `activate` script names the environment's absolute path, which would lead to the original. The copy
- * has no `pip` either, so the grader's own would run, and install packages for all later submissions.
- */
-function adaptActivation(name: string, stats: Stats, originals: readonly string[], root: string): void {
+/** An environment's `activate` script names the environment's absolute path, which would lead to the original. */
+function redirectActivation(name: string, stats: Stats, originals: readonly string[], root: string): void {
   const environment = dirname(dirname(name))
   if (!/^activate\b/i.test(basename(name)) || !existsSync(join(root, environment, 'pyvenv.cfg'))) return
   const path = join(root, name)
   const script = readFileSync(path, 'utf8')
-  const original = originals.find((one) => script.includes(join(one, environment))) ?? root
-  const guard = basename(name) === 'activate' ? '\nexport PIP_REQUIRE_VIRTUALENV=1\n' : ''
-  const adapted = script.split(join(original, environment)).join(join(root, environment)) + guard
-  if (adapted === script) return
-  writeFileSync(path, adapted)
+  const original = originals.find((one) => script.includes(join(one, environment)))
+  if (original === undefined) return
+  writeFileSync(path, script.split(join(original, environment)).join(join(root, environment)))
   utimesSync(path, stats.atime, stats.mtime)
 }
 
@@ -133,7 +131,7 @@ function isEnvironmentPart(top: string, path: string): boolean {
 
 /** Whether a virtual environment has a Python file outside its own folders, where only a student puts one. */
 const holdsPython = (folder: string): boolean =>
-  globSync('**/*.py', { cwd: folder, exclude: ['{bin,Scripts,lib,lib64,Lib,include,Include,share}/**'] }).length > 0
+  globSync('**/*.py', { cwd: folder, exclude: INSTALLED_FILES }).length > 0
 
 function isLink(path: string): boolean {
   try {
