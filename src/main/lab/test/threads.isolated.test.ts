@@ -135,6 +135,11 @@ test('when a thread exits, only its nodes crash, and they can be restarted', asy
   const down = [...lab.model.nodes.values()].filter(({ state }) => state === 'crashed')
   expect(down.map(({ reason }) => reason)).toEqual(Array(3).fill('host ended: out of memory'))
   expect(lab.model.keys + lab.model.health.lostKeys).toBe(60)
+  // Until its range is taken over, a write may be sent to a dead node, and can then end in doubt.
+  await vi.waitFor(() => {
+    const live = lab.model.state().nodes.filter(({ state }) => state === 'running')
+    expect(live.map(({ servedFrom }) => servedFrom)).toEqual(live.map(({ predecessor }) => predecessor))
+  })
   const put = await ok(lab, 'key.put', { key: 'still', value: { encoding: 'utf8', data: 'here' } })
   expect(put.ok).toBe(true)
   await Promise.all(down.map(({ id }) => ok(lab, 'node.restart', { node: id })))
