@@ -7,6 +7,12 @@ test.use({ hasTouch: true, isMobile: true, viewport: { width: 390, height: 844 }
 
 const button = (within: Page | Frame, name: string) => within.getByRole('button', { name, exact: true })
 
+/**
+ * Taps the middle of an option's row. Its radio button can scroll to where the footer's button is tapped next, and the
+ * window drops the second half of a double tap.
+ */
+const choose = (within: Frame, text: string) => within.locator('[role=radiogroup] label', { hasText: text }).tap()
+
 async function tapNode(page: Page, within: Page | Frame, selector: string) {
   const box = await within.locator(`[data-testid=ring] ${selector}`).first().boundingBox()
   if (box === null) throw new Error(`node is not drawn: ${selector}`)
@@ -54,7 +60,7 @@ test('a lesson is finished in a sandboxed frame that is reloaded on the way', { 
   await expect(lesson).toContainText('Right: 5e91')
   await expect(lesson).toContainText(/Step 2 of 5.*2 of 2 right/)
   await button(frame, 'Next').tap()
-  await lesson.getByLabel('0a1f, the next one clockwise').tap()
+  await choose(frame, '0a1f, the next one clockwise')
   await button(frame, 'Answer').tap()
   await expect(notSaved).toHaveCount(1)
   await button(frame, 'Dismiss').tap()
@@ -62,8 +68,8 @@ test('a lesson is finished in a sandboxed frame that is reloaded on the way', { 
   await button(frame, 'Put “hello”').tap()
   await button(frame, 'Skip to live').tap()
   await button(frame, 'Continue').tap()
-  await lesson.getByLabel('5e91', { exact: true }).tap()
-  await lesson.getByLabel('So that nodes spread').tap()
+  await choose(frame, '5e91')
+  await choose(frame, 'So that nodes spread')
   await button(frame, 'Check').tap()
   await expect(lesson).toContainText('5 of 5 right')
   expect(errors).toEqual([])
