@@ -151,3 +151,18 @@ test('calls of a new host, whose numbering restarts, start a new block', () => {
     [false, 8]
   ])
 })
+
+test('the marks of a long run leave room in an excerpt for its newest details', () => {
+  const recording = new Recording(EMPTY)
+  let seq = 0
+  const add = (type: string, count: number): void => {
+    const events = Array.from({ length: count }, () => ({ type, seq: ++seq, atMs: seq }))
+    const { batch: base } = batch(1, new RpcLog())
+    recording.append({ ...base, firstSeq: seq - count + 1, lastSeq: seq, atMs: seq, events } as Batch, [])
+  }
+  add('fault', 1)
+  for (const type of ['user', 'node-state', 'health-changed']) add(type, 2000)
+  add('peer-dead', 5000)
+  const events = recording.excerpt(seq + 1, 5000)
+  expect([events[0]?.type, events.at(-1)?.seq]).toEqual(['fault', seq])
+})

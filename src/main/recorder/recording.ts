@@ -7,7 +7,7 @@ import type { Recorded } from '../../shared/model/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/model/lab-state'
 import { decodeOlderRing, derivedAfter, type DerivedRing, NOTHING_DERIVED } from '../../shared/model/older-rings'
-import { MAX_RECORDING_BYTES } from '../../shared/ring/limits'
+import { MAX_LOGGED_EVENTS, MAX_RECORDING_BYTES } from '../../shared/ring/limits'
 import type { LabState } from '../../shared/model/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Moment, RecordingInfo, RecordingSpan, Timeline } from '../../shared/recording/types'
@@ -38,6 +38,8 @@ const CHANGES_PER_CHECKPOINT = 4
 const BLOCK_OVERHEAD_BYTES = 768
 /** The size of the cache of opened blocks. Scrubbing along the timeline requests the same ones repeatedly. */
 const OPENED = 16
+/** The older marks of each kind in an excerpt. They outrank requests, so all of them would leave no room for any. */
+const EXCERPT_MARKS = 200
 
 export class Recording {
   readonly #options: Required<RecordingOptions>
@@ -290,7 +292,7 @@ export class Recording {
   excerpt(beforeSeq: number, limit: number): Recorded[] {
     const { events: recent } = this.page(beforeSeq, limit)
     const firstSeq = recent[0]?.seq ?? beforeSeq
-    const older = this.#timeline.read().events.filter(({ seq }) => seq < firstSeq)
+    const older = this.#timeline.read(MAX_LOGGED_EVENTS, EXCERPT_MARKS).events.filter(({ seq }) => seq < firstSeq)
     return mostNotable([...older, ...recent], limit)
   }
 
