@@ -131,7 +131,7 @@ export class Lifecycle {
         .unlessOver(factory.bind(entry.port), (late) => late.crash())
         .catch((cause: unknown) => {
           // The entry shows why the node is still down.
-          entry.reason = failureOf(cause).message
+          entry.cause = { reason: failureOf(cause).message }
           reporter.touch(entry)
           throw cause
         })

@@ -80,7 +80,8 @@ export interface PastTime {
 export type DeadNode = Pick<
   NodeView,
   'id' | 'address' | 'port' | 'state' | 'sinceMs' | 'startedAtMs' | 'predecessor' | 'successors' | 'fingers' | 'kept'
-> & { reason?: string; machine?: string }
+> &
+  Pick<NodeView, 'reason' | 'reasonCode' | 'machine'>
 
 /** The machines of the nodes to start, by node id. An unlisted node shares its machine with no other. */
 export type Machines = Readonly<Record<Id, string>>

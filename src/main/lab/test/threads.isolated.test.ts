@@ -147,6 +147,17 @@ test('when a thread exits, only its nodes crash, and they can be restarted', asy
   expect([hosts.length, nodeOf(lab, down[0]!.id).port]).toEqual([3, down[0]!.port])
 })
 
+test('nodes that ended with their host keep that reason code when the next host starts', async () => {
+  const { lab, hosts } = labOver(1)
+  await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
+  await settled(lab, 2)
+  await hosts[0]!.die()
+  await ok(lab, 'node.add', {})
+  const { nodes } = await settled(lab, 1)
+  const down = nodes.filter(({ state }) => state === 'crashed')
+  expect(down.map(({ reasonCode }) => reasonCode)).toEqual(['host-ended', 'host-ended'])
+})
+
 test('a reset leaves one working thread, whichever exited before, and no node joins through a dead one', async () => {
   const { lab, hosts } = labOver(2)
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
