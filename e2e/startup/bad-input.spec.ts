@@ -177,6 +177,25 @@ test('the API refuses invalid commands and names the value', async ({ lab }) => 
   expect(await fingerprint(lab)).toEqual(before)
 })
 
+test('the status does not call the ring empty before the lab has sent its state', async ({ win }) => {
+  const held: (() => void)[] = []
+  let isHolding = true
+  await win.page.routeWebSocket(/\/door$/, (socket) => {
+    socket.connectToServer().onMessage((data) => {
+      if (isHolding && JSON.parse(String(data)).t === 'update') held.push(() => socket.send(data))
+      else socket.send(data)
+    })
+  })
+  await win.page.reload()
+  await expect.poll(() => held.length).toBeGreaterThan(0)
+  await win.page.keyboard.press('p')
+  await expect(win.messages).toContainText('Connecting to the lab.')
+  expect(await win.health.textContent()).toBe('Connecting to the lab')
+  isHolding = false
+  for (const send of held) send()
+  await win.expectIdeal(8)
+})
+
 test.describe('without a ring', () => {
   test.use({ seed: NO_RING })
 

@@ -22,7 +22,7 @@ export function Health({ isNarrow }: { isNarrow: boolean }) {
   const past = useWindow(isPast)
   const isPaused = useLab((lab) => lab.clock.paused && lab.health.live > 0)
   const isLoaded = useWindow((state) => state.live.loaded)
-  if (!past && (connection === 'connecting' || (connection === 'closed' && !isLoaded)))
+  if (!past && (connection === 'connecting' || (connection !== 'silent' && !isLoaded)))
     return (
       <p className="health" data-testid="health">
         <HealthGlyph level="none" />
