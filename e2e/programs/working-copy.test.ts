@@ -201,6 +201,7 @@ test('a copy keeps a package that lies in `venv`, but no `venv` for the sake of 
   const filesOf = async (files: Record<string, string>) =>
     (await copyFolder(folderOf(files), join(fresh(), 'files'), true)).files
   expect(await filesOf({ ...installed, 'venv/src/node.py': '' })).toContain('venv/src/node.py')
+  expect(await filesOf({ ...installed, 'venv/src/chord/node.py': '' })).toContain('venv/src/chord/node.py')
   expect(await filesOf({ ...installed, 'venv/src/dep/setup.py': '', 'node.py': '' })).toEqual(['node.py'])
 })
 

@@ -8,8 +8,10 @@ import { isForeignFolder } from './locate'
 
 const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\/(python|pip)[\d.]*(\.\w+)?)$/i
 
-/** Where pip puts files in a virtual environment. It checks out an editable package into `src/NAME`. */
-const INSTALLED_FILES = ['{bin,Scripts,lib,lib64,Lib,include,Include,share,etc}/**', 'src/*/**/*.py']
+/** Where pip puts files in a virtual environment. */
+const INSTALLED_FILES = '{bin,Scripts,lib,lib64,Lib,include,Include,share,etc}/**'
+/** pip checks out an editable package into `src/NAME`, and requires one of these files in it. */
+const EDITABLE_PROJECTS = 'src/*/{setup.py,pyproject.toml}'
 
 /** The paths have `/` between their parts. */
 export interface Copy {
@@ -130,8 +132,11 @@ function isEnvironmentPart(top: string, path: string): boolean {
 }
 
 /** Whether a virtual environment has a Python file outside its own folders, where only a student puts one. */
-const holdsPython = (folder: string): boolean =>
-  globSync('**/*.py', { cwd: folder, exclude: INSTALLED_FILES }).length > 0
+function holdsPython(cwd: string): boolean {
+  const editable = globSync(EDITABLE_PROJECTS, { cwd }).map((file) => dirname(file) + sep)
+  const files = globSync('**/*.py', { cwd, exclude: [INSTALLED_FILES] })
+  return files.some((file) => !editable.some((folder) => file.startsWith(folder)))
+}
 
 function isLink(path: string): boolean {
   try {
