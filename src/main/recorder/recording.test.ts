@@ -152,17 +152,44 @@ test('calls of a new host, whose numbering restarts, start a new block', () => {
   ])
 })
 
-test('the marks of a long run leave room in an excerpt for its newest details', () => {
+/** An empty recording, and a function that appends copies of an event and returns the number of the last. */
+function growing() {
   const recording = new Recording(EMPTY)
   let seq = 0
-  const add = (type: string, count: number): void => {
-    const events = Array.from({ length: count }, () => ({ type, seq: ++seq, atMs: seq }))
+  const add = (event: object, count: number): number => {
+    const events = Array.from({ length: count }, () => ({ ...event, seq: ++seq, atMs: seq }))
     const { batch: base } = batch(1, new RpcLog())
     recording.append({ ...base, firstSeq: seq - count + 1, lastSeq: seq, atMs: seq, events } as Batch, [])
+    return seq
   }
-  add('fault', 1)
-  for (const type of ['user', 'node-state', 'health-changed']) add(type, 2000)
-  add('peer-dead', 5000)
-  const events = recording.excerpt(seq + 1, 5000)
-  expect([events[0]?.type, events.at(-1)?.seq]).toEqual(['fault', seq])
+  return { recording, add }
+}
+
+test('the marks of a long run leave room in an excerpt for its newest details', () => {
+  const { recording, add } = growing()
+  add({ type: 'fault' }, 1)
+  for (const type of ['user', 'node-state', 'health-changed']) add({ type }, 2000)
+  const last = add({ type: 'peer-dead' }, 5000)
+  const events = recording.excerpt(last + 1, 5000)
+  expect([events[0]?.type, events.at(-1)?.seq]).toEqual(['fault', last])
+})
+
+test('an excerpt of a past moment has the actions before that moment, however many followed', () => {
+  const { recording, add } = growing()
+  add({ type: 'user', action: 'key.put' }, 600)
+  const moment = add({ type: 'peer-dead' }, 6000)
+  const atMoment = recording.excerpt(moment + 1, 5000)
+  expect(atMoment[0]?.type).toBe('user')
+  add({ type: 'user', action: 'key.put' }, 1300)
+  add({ type: 'peer-dead' }, 6000)
+  expect(recording.excerpt(moment + 1, 5000)).toEqual(atMoment)
+})
+
+test('an excerpt that has the marks of an earlier ring also has the reset after them', () => {
+  const { recording, add } = growing()
+  add({ type: 'keys-lost' }, 1)
+  add({ type: 'user', action: 'lab.reset' }, 1)
+  add({ type: 'user', action: 'key.put' }, 3000)
+  const last = add({ type: 'peer-dead' }, 5000)
+  expect(recording.excerpt(last + 1, 5000).slice(0, 2)).toMatchObject([{ type: 'keys-lost' }, { action: 'lab.reset' }])
 })

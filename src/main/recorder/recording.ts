@@ -292,7 +292,7 @@ export class Recording {
   excerpt(beforeSeq: number, limit: number): Recorded[] {
     const { events: recent } = this.page(beforeSeq, limit)
     const firstSeq = recent[0]?.seq ?? beforeSeq
-    const older = this.#timeline.read(MAX_LOGGED_EVENTS, EXCERPT_MARKS).events.filter(({ seq }) => seq < firstSeq)
+    const older = this.#timeline.events(MAX_LOGGED_EVENTS, EXCERPT_MARKS, beforeSeq).filter(({ seq }) => seq < firstSeq)
     return mostNotable([...older, ...recent], limit)
   }
 

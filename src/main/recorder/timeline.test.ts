@@ -13,8 +13,8 @@ const batch = (atMs: number, rpcs: number, after?: LoadView) =>
     rpcs,
     droppedPulses: 1,
     events: [
-      { type: 'user', atMs },
-      { type: 'rpc', atMs }
+      { type: 'user', seq: atMs, atMs },
+      { type: 'rpc', seq: atMs + 1, atMs }
     ],
     ...(after === undefined ? {} : { load: after })
   }) as never

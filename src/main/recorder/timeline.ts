@@ -62,18 +62,23 @@ export class TimelineWriter {
     this.#lags = [...this.#lags, ...lags].slice(-MOST_SECONDS)
   }
 
-  /** The timeline, with the last `most` events, after the older ones among the last `mostMarks` marks of each kind. */
+  /** The timeline, with the events that `events` selects. */
   read(most = MAX_LOGGED_EVENTS, mostMarks = MAX_MARKS): Timeline {
-    this.#trim()
-    const recent = most === 0 ? [] : this.#events.slice(-most)
-    const older = lastMarks(this.#marks, mostMarks).filter(({ seq }) => seq < (recent[0]?.seq ?? Infinity))
-    const events = [...older, ...recent]
     return {
       seconds: this.#seconds.map((second) => ({ ...second })),
       lags: [...this.#lags],
       writes: [...this.#writes],
-      events
+      events: this.events(most, mostMarks)
     }
+  }
+
+  /** Before event `beforeSeq`: the last `most` events, after the older ones among the last `mostMarks` of each kind. */
+  events(most: number, mostMarks: number, beforeSeq = Infinity): Recorded[] {
+    this.#trim()
+    const isEarlier = ({ seq }: Recorded): boolean => seq < beforeSeq
+    const recent = most === 0 ? [] : this.#events.filter(isEarlier).slice(-most)
+    const marks = lastMarks(this.#marks.filter(isEarlier), mostMarks)
+    return [...marks.filter(({ seq }) => seq < (recent[0]?.seq ?? Infinity)), ...recent]
   }
 
   /** The `lookup` events of the last requests before event `beforeSeq`, oldest first. */

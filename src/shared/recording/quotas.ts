@@ -2,6 +2,7 @@
  * The events that are retained by kind, so that many of one kind never push out those of another. The recorder and the
  * window share these rules, so that they retain the same events.
  */
+import { isReset } from '../model/episodes'
 import type { LabEvent, Recorded } from '../model/events'
 import type { LookupView } from '../model/types'
 
@@ -19,8 +20,13 @@ const MARK_TYPES: ReadonlySet<LabEvent['type']> = new Set([
 export const isMark = ({ type }: Recorded): boolean => MARK_TYPES.has(type)
 
 /** The last `most` marks of each kind. */
-export const lastMarks = (marks: readonly Recorded[], most: number): Recorded[] =>
-  lastOfEach(marks, most, (mark) => (mark.type === 'user' && mark.isSample === true ? 'sample' : mark.type))
+export const lastMarks = (marks: readonly Recorded[], most: number): Recorded[] => lastOfEach(marks, most, kindOfMark)
+
+/** Resets are a kind of their own: without one, the marks of the ring before it would pass for those of the next. */
+function kindOfMark(mark: Recorded): string {
+  if (isReset(mark)) return 'reset'
+  return mark.type === 'user' && mark.isSample === true ? 'sample' : mark.type
+}
 
 /** The last `most` samples, and as many other requests. */
 export const lastRequests = <T>(
