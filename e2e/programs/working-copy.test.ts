@@ -201,8 +201,10 @@ test('a copy keeps a package that lies in `venv`, but no `venv` for the sake of 
   const filesOf = async (files: Record<string, string>) =>
     (await copyFolder(folderOf(files), join(fresh(), 'files'), true)).files
   expect(await filesOf({ ...installed, 'venv/src/node.py': '' })).toContain('venv/src/node.py')
-  expect(await filesOf({ ...installed, 'venv/src/chord/node.py': '' })).toContain('venv/src/chord/node.py')
-  expect(await filesOf({ ...installed, 'venv/src/dep/setup.py': '', 'node.py': '' })).toEqual(['node.py'])
+  const own = { 'venv/src/chord/node.py': '', 'venv/src/chord/pyproject.toml': '' }
+  expect(await filesOf({ ...installed, ...own })).toContain('venv/src/chord/node.py')
+  const editable = { 'venv/src/dep/.git/HEAD': '', 'venv/src/dep/python/setup.py': '' }
+  expect(await filesOf({ ...installed, ...editable, 'node.py': '' })).toEqual(['node.py'])
 })
 
 describe.skipIf(lacks('python3'))('a program', () => {

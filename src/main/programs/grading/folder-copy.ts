@@ -10,8 +10,8 @@ const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\
 
 /** Where pip puts files in a virtual environment. */
 const INSTALLED_FILES = '{bin,Scripts,lib,lib64,Lib,include,Include,share,etc}/**'
-/** pip checks out an editable package into `src/NAME`, and requires one of these files in it. */
-const EDITABLE_PROJECTS = 'src/*/{setup.py,pyproject.toml}'
+/** pip checks out the repository of an editable package into `src/NAME`. */
+const CHECKOUTS = 'src/*/.{git,hg,svn,bzr}'
 
 /** The paths have `/` between their parts. */
 export interface Copy {
@@ -133,7 +133,7 @@ function isEnvironmentPart(top: string, path: string): boolean {
 
 /** Whether a virtual environment has a Python file outside its own folders, where only a student puts one. */
 function holdsPython(cwd: string): boolean {
-  const editable = globSync(EDITABLE_PROJECTS, { cwd }).map((file) => dirname(file) + sep)
+  const editable = globSync(CHECKOUTS, { cwd }).map((file) => dirname(file) + sep)
   const files = globSync('**/*.py', { cwd, exclude: [INSTALLED_FILES] })
   return files.some((file) => !editable.some((folder) => file.startsWith(folder)))
 }
