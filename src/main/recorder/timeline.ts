@@ -62,7 +62,7 @@ export class TimelineWriter {
     this.#lags = [...this.#lags, ...lags].slice(-MOST_SECONDS)
   }
 
-  /** The timeline, with the events that `events` selects. */
+  /** The whole timeline. `most` and `mostMarks` limit its events, as in the next method. */
   read(most = MAX_LOGGED_EVENTS, mostMarks = MAX_MARKS): Timeline {
     return {
       seconds: this.#seconds.map((second) => ({ ...second })),
@@ -72,7 +72,10 @@ export class TimelineWriter {
     }
   }
 
-  /** Before event `beforeSeq`: the last `most` events, after the older ones among the last `mostMarks` of each kind. */
+  /**
+   * The last `most` events before event `beforeSeq`, oldest first. The last `mostMarks` marks of each kind before that
+   * event are included too, however old they are.
+   */
   events(most: number, mostMarks: number, beforeSeq = Infinity): Recorded[] {
     this.#trim()
     const isEarlier = ({ seq }: Recorded): boolean => seq < beforeSeq
