@@ -52,6 +52,14 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     expect(output).toContain(`Name it by its absolute path: ${path}\n`)
   })
 
+  test('do not advise an absolute path for a file that a passing submission has', async () => {
+    folderWith('present/ada/venv', 'node.py', NODE)
+    folderWith('present/bob/venv', 'node.py', 'def (')
+    const { output } = await grade('present/* --program "python3 venv/node.py" --no-isolate --out present-out')
+    expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
+    expect(output).not.toContain('absolute path')
+  })
+
   test('name --env if a command needs a variable that it did not get', async () => {
     addStudent('variable/ada')
     const run = (more = '') => grade(`variable/ada --program '$PY node.py' --out variable-out ${more}`, 'PY=python3')

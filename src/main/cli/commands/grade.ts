@@ -224,6 +224,8 @@ function outputsOf(
 /** A command that works in a submission's own folder may fail in its copy. */
 function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe[]): void {
   if (graded.length === 1 || graded.every(({ attention }) => attention === null)) return
+  // A level that passed shows that a copy can have the command's files.
+  if (graded.some(({ results }) => results.some(({ outcome }) => outcome === 'passed'))) return
   for (const path of new Set(recipes.flatMap(pathsOutsideCopy)))
     printLine(
       oneLine(
