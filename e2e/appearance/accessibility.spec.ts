@@ -1,5 +1,6 @@
 /** axe finds nothing in the main states of the window, dark and light. */
 import { expectClean } from '../window/axe'
+import { chooseFile } from '../window/choose-file'
 import { NO_RING, RING_8, snapshotOf } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -67,10 +68,12 @@ for (const colorScheme of ['dark', 'light'] as const)
     })
 
     test('axe finds no violation in a read-only snapshot', async ({ win }) => {
-      const chosen = win.page.waitForEvent('filechooser')
-      await win.page.keyboard.press('Control+o')
       const buffer = Buffer.from(JSON.stringify(snapshotOf(RING_8)))
-      await (await chosen).setFiles({ name: 'evidence.json', mimeType: 'application/json', buffer })
+      await chooseFile(win.page, () => win.page.keyboard.press('Control+o'), {
+        name: 'evidence.json',
+        mimeType: 'application/json',
+        buffer
+      })
       await expect(win.banner).toContainText('read-only')
       await expectClean(win, 'snapshot')
       await win.select(A)

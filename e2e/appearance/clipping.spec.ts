@@ -1,6 +1,7 @@
 /** Long names, placeholders and extra buttons do not cut a control or a text. */
 import type { SocketToWindow } from '../../src/shared/api/connection'
 import { steadyDelay } from '../../src/shared/model/fault'
+import { chooseFile } from '../window/choose-file'
 import { cutPlaceholders } from '../window/cut'
 import { RING_8, RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -17,10 +18,12 @@ test.describe('on a phone', () => {
   test('a long file name leaves the buttons of a put on the screen', async ({ win, page }) => {
     const form = page.getByRole('form', { name: 'Request' })
     await form.getByRole('button', { name: 'Put', exact: true }).tap()
-    const chooser = page.waitForEvent('filechooser')
-    await win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…')
     const name = 'Notes on distributed hash tables, second draft with corrections.txt'
-    await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from('red') })
+    await chooseFile(page, () => win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…'), {
+      name,
+      mimeType: 'text/plain',
+      buffer: Buffer.from('red')
+    })
     await expect(form).toContainText(name)
     for (const button of ['Cancel', 'Remove the file']) await expect(win.button(button)).toBeInViewport({ ratio: 1 })
   })

@@ -1,5 +1,6 @@
 /** Toasts leave the buttons under the ring uncovered. */
 import type { Locator } from '@playwright/test'
+import { chooseFile } from '../window/choose-file'
 import { expect, test } from '../window/test'
 
 test.use({ messageMs: 5000 })
@@ -19,11 +20,11 @@ for (const [width, height] of [
   test(`a toast covers neither Skip nor Replay at ${width} × ${height}`, async ({ win, page }) => {
     await page.setViewportSize({ width, height })
     // An error stays until it is dismissed.
-    const chooser = page.waitForEvent('filechooser')
-    await page.keyboard.press('ControlOrMeta+o')
-    await (
-      await chooser
-    ).setFiles({ name: 'broken.torus.json', mimeType: 'application/json', buffer: Buffer.from('{') })
+    await chooseFile(page, () => page.keyboard.press('ControlOrMeta+o'), {
+      name: 'broken.torus.json',
+      mimeType: 'application/json',
+      buffer: Buffer.from('{')
+    })
     await expect(win.messages.locator('[data-tone=bad]')).toBeVisible()
     await page.keyboard.press('n')
     for (const name of ['Skip', 'Replay step by step', /^(Skip to live|Close)$/]) {

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@playwright/test'
 import { serveLab } from '../harness/lab'
+import { chooseFile } from '../window/choose-file'
 import { enterLab, SocketClient } from '../window/client'
 import { LabWindow } from '../window/lab-window'
 import { read } from '../../src/main/lab/import/read'
@@ -41,11 +42,11 @@ test(
       expect(snapshot.keys).toHaveLength(3)
       expect(record?.blocks.length).toBeGreaterThan(0)
 
-      const chooser = page.waitForEvent('filechooser')
-      await page.keyboard.press('Control+o')
-      await (
-        await chooser
-      ).setFiles({ name: 'mine.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
+      await chooseFile(page, () => page.keyboard.press('Control+o'), {
+        name: 'mine.torus.json',
+        mimeType: 'application/json',
+        buffer: Buffer.from(text)
+      })
       await expect(page.getByText('mine.torus.json').first()).toBeVisible()
       expect(await exported()).toEqual({ name: 'mine.torus.json', text })
     } finally {

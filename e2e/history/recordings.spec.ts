@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { steadyDelay } from '../../src/shared/model/fault'
 import { expectClean } from '../window/axe'
+import { chooseFile } from '../window/choose-file'
 import type { LabWindow } from '../window/lab-window'
 import { RING_8 } from '../window/ring'
 import { stepBackToRunning } from '../window/step-back'
@@ -53,9 +54,11 @@ test(
     await lab.call('node.restart', { node: FIRST })
     await win.expectState(FIRST, 'running')
 
-    const chosen = win.page.waitForEvent('filechooser')
-    await win.chooseFromMenu('More', 'Open snapshot…')
-    await (await chosen).setFiles({ name: 'crash.torus.json', mimeType: 'application/json', buffer: text })
+    await chooseFile(win.page, () => win.chooseFromMenu('More', 'Open snapshot…'), {
+      name: 'crash.torus.json',
+      mimeType: 'application/json',
+      buffer: text
+    })
     await expect(win.banner).toContainText('Viewing crash.torus.json')
     await win.expectState(FIRST, 'crashed')
     // The recording includes the keys.

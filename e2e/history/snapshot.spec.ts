@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { gunzipSync } from 'node:zlib'
 import type { Download } from '@playwright/test'
 import { type Snapshot, snapshotSchema } from '../../src/shared/formats/snapshot'
+import { chooseFile } from '../window/choose-file'
 import type { LabWindow } from '../window/lab-window'
 import { RING_2, RING_8, idOf, keysOf, ownerOf, hashId, snapshotOf, successorsOf } from '../window/ring'
 import { expect, fingerprint, test } from '../window/test'
@@ -19,9 +20,11 @@ async function exported(win: LabWindow, item: string): Promise<{ download: Downl
 }
 
 async function open(win: LabWindow, name: string, text: string): Promise<void> {
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chosen).setFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) })
+  await chooseFile(win.page, () => win.chooseFromMenu('More', 'Open snapshot…'), {
+    name,
+    mimeType: 'application/json',
+    buffer: Buffer.from(text)
+  })
 }
 
 test('a node of a snapshot shows the padding of its successor list as such', async ({ win }) => {

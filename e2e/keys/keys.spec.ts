@@ -1,4 +1,5 @@
 /** Keys: put, get and delete from a chosen node, text and bytes, expiry, browsing and searching. */
+import { chooseFile } from '../window/choose-file'
 import { RING_8, hashId, keysOf, ownerOf } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -53,10 +54,12 @@ test('bytes are put as base64 and shown in hex', async ({ win }) => {
 
 test('the bytes of a file are put as they are', async ({ win, lab }) => {
   const buffer = Buffer.from([0, 255, 1, 254, ...Buffer.from('file')])
-  const chosen = win.page.waitForEvent('filechooser')
   await win.page.keyboard.press('p')
-  await win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…')
-  await (await chosen).setFiles({ name: 'bytes.bin', mimeType: 'application/octet-stream', buffer })
+  await chooseFile(win.page, () => win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…'), {
+    name: 'bytes.bin',
+    mimeType: 'application/octet-stream',
+    buffer
+  })
   const form = win.page.getByRole('form', { name: 'Request' })
   await expect(form).toContainText('bytes.bin · 8 B')
   await form.getByLabel('Key', { exact: true }).fill('of a file')

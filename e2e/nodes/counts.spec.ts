@@ -1,4 +1,5 @@
 /** The header, captions, walkthroughs, the timeline and dialogs count the same nodes. */
+import { chooseFile } from '../window/choose-file'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 
@@ -41,9 +42,11 @@ test('New ring and Restore leave out the nodes that are down', async ({ win, lab
   await win.escape()
 
   const buffer = Buffer.from(JSON.stringify(await lab.call('snapshot.export', {})))
-  const chooser = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chooser).setFiles({ name: 'ring.torus.json', mimeType: 'application/json', buffer })
+  await chooseFile(win.page, () => win.chooseFromMenu('More', 'Open snapshot…'), {
+    name: 'ring.torus.json',
+    mimeType: 'application/json',
+    buffer
+  })
   await win.button('Restore as live ring').click()
   const question = win.page.getByRole('alertdialog')
   await expect(question).toContainText('6 nodes with the same ids and 60 keys will start')

@@ -2,6 +2,7 @@
 import type { KeyRow } from '../../src/shared/api/responses'
 import { type LabState, LIVE_STATES, type LookupView } from '../../src/shared/model/types'
 import { momentLink, rewindTo } from '../history/shown-ring'
+import { chooseFile } from '../window/choose-file'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { hashId, idOf, ownerOf, RING_8, type RingSeed, sampleKeys, successorsOf } from '../window/ring'
@@ -34,9 +35,11 @@ const confirm = (win: LabWindow, verb: string) =>
 /** Exports the lab's ring, and opens the file in a window. */
 export async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<void> {
   const text = JSON.stringify(await lab.call('snapshot.export', {}))
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
+  await chooseFile(win.page, () => win.chooseFromMenu('More', 'Open snapshot…'), {
+    name: 'rest.torus.json',
+    mimeType: 'application/json',
+    buffer: Buffer.from(text)
+  })
   await expect(win.banner).toContainText('rest.torus.json')
 }
 

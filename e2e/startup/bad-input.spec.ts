@@ -1,6 +1,7 @@
 /** Bad input: each is refused with a message that names the value, and nothing changes. */
 import { createServer } from 'node:net'
 import type { CommandName, Request } from '../../src/shared/api/contract'
+import { chooseFile } from '../window/choose-file'
 import type { LabWindow } from '../window/lab-window'
 import { NO_RING, RING_2, RING_8 } from '../window/ring'
 import { expect, fingerprint, test } from '../window/test'
@@ -89,9 +90,11 @@ test('invalid keys, values and TTLs get an error and change nothing', async ({ w
   await win.request('Put', 'k', { value: '%%%' })
   await expect(win.outcome).toContainText('Value is not base64')
 
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenuRadio('Value given as base64', 'Bytes from a file…')
-  await (await chosen).setFiles({ name: 'big.bin', mimeType: 'text/plain', buffer: Buffer.alloc(1024 * 1024 + 1024) })
+  await chooseFile(win.page, () => win.chooseFromMenuRadio('Value given as base64', 'Bytes from a file…'), {
+    name: 'big.bin',
+    mimeType: 'text/plain',
+    buffer: Buffer.alloc(1024 * 1024 + 1024)
+  })
   const form = win.page.getByRole('form', { name: 'Request' })
   await expect(form).toContainText('big.bin')
   await form.getByRole('button', { name: 'Put', exact: true }).last().click()

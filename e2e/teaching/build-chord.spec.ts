@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { freePort } from '../harness/port'
 import { ROOT, startProgram, stopProgram } from '../harness/process'
 import { expectClean } from '../window/axe'
+import { chooseFile } from '../window/choose-file'
 import { EditorWindow } from '../window/editor'
 import { LabWindow } from '../window/lab-window'
 import { NO_RING } from '../window/ring'
@@ -111,9 +112,7 @@ test('a lab without a program opens a failed run at its wrong step', async ({ wi
   const levels = startProgram(process.execPath, [CLI, 'levels', PROGRAM, '--level=1', '--recordings=.'], {}, folder)
   expect(await levels.ended, levels.output()).toBe(1)
   const file = join(folder, 'level-1.torus.json')
-  const chooser = page.waitForEvent('filechooser')
-  await page.keyboard.press('Control+o')
-  await (await chooser).setFiles(file)
+  await chooseFile(page, () => page.keyboard.press('Control+o'), file)
   await expect(page.getByTestId('step-caption')).toContainText('no successor')
   await win.button(/^Close$/).click()
   await expect(win.banner).not.toContainText(/What if|Start from here|Restore|changed since/)

@@ -1,6 +1,7 @@
 /** The caption under the ring in an opened snapshot and on a narrow stage, and the framing of exported pictures. */
 import { readFile } from 'node:fs/promises'
 import sharp from 'sharp'
+import { chooseFile } from '../window/choose-file'
 import type { LabWindow } from '../window/lab-window'
 import { idOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -9,9 +10,11 @@ test('the caption of a snapshot keeps its time apart from its text', async ({ wi
   await lab.call('node.leave', { node: idOf('8f22') })
   await expect(win.outcome).toContainText('8f22 left')
   const buffer = Buffer.from(JSON.stringify(await lab.call('snapshot.export', {})))
-  const chosen = page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chosen).setFiles({ name: 'left.torus.json', mimeType: 'application/json', buffer })
+  await chooseFile(page, () => win.chooseFromMenu('More', 'Open snapshot…'), {
+    name: 'left.torus.json',
+    mimeType: 'application/json',
+    buffer
+  })
   await expect(win.banner).toContainText('left.torus.json')
   await expect(win.outcome).toHaveText(/^[\d:]+\.\d+ 8f22 left/, { useInnerText: true })
 })

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { Locator } from '@playwright/test'
 import { expectClean } from '../window/axe'
+import { chooseFile } from '../window/choose-file'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 
@@ -128,9 +129,11 @@ test('a step of a teacher’s lesson that fails twice can be skipped', async ({ 
   const header = { format: 'torus-lab-lesson', version: 1, id: 'mine', title: 'Mine', about: 'Mine', minutes: 1 }
   const buffer = Buffer.from(JSON.stringify({ ...header, ring: { nodes: ['2', '8'] }, frames }))
   await win.page.keyboard.press('Shift+L')
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.button('Open a lesson…').click()
-  await (await chosen).setFiles({ name: 'mine.jsonc', mimeType: 'application/json', buffer })
+  await chooseFile(win.page, () => win.button('Open a lesson…').click(), {
+    name: 'mine.jsonc',
+    mimeType: 'application/json',
+    buffer
+  })
   await win.button('Begin').click()
   const lesson = win.page.getByRole('region', { name: 'Lesson: Mine' })
   await win.button('Show').click()
@@ -156,9 +159,11 @@ test('a copy of a built-in lesson has its own results, and two questions with on
     JSON.stringify({ ...header, ring: { nodes: ['2', '8'] }, frames, check: [question, question] })
   )
   await page.keyboard.press('Shift+L')
-  const chosen = page.waitForEvent('filechooser')
-  await win.button('Open a lesson…').click()
-  await (await chosen).setFiles({ name: 'mine.jsonc', mimeType: 'application/json', buffer })
+  await chooseFile(page, () => win.button('Open a lesson…').click(), {
+    name: 'mine.jsonc',
+    mimeType: 'application/json',
+    buffer
+  })
   await win.button('Begin').click()
   await win.button('Continue').click()
   const answers = [page.getByRole('radio', { name: 'This' }).first(), page.getByRole('radio', { name: 'That' }).last()]

@@ -2,6 +2,7 @@
  * Scenarios in the window: errors while editing, a run with captions and a verdict, and recording the user's actions.
  */
 import { expectClean } from '../window/axe'
+import { chooseFile } from '../window/choose-file'
 import { expect, test } from '../window/test'
 
 test(
@@ -107,9 +108,11 @@ test('nothing replaces a typed or recorded scenario without asking, until it is 
   const typed = '{ "name": "Mine" }'
   await text.fill(typed)
   const openFile = async () => {
-    const chooser = page.waitForEvent('filechooser')
-    await win.button('Open…').click()
-    await (await chooser).setFiles({ name: 'other.jsonc', mimeType: 'application/json', buffer: Buffer.from('{}') })
+    await chooseFile(page, () => win.button('Open…').click(), {
+      name: 'other.jsonc',
+      mimeType: 'application/json',
+      buffer: Buffer.from('{}')
+    })
   }
   const playFromExperiments = async () => {
     await win.command('Show experiments')

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import type { Page } from '@playwright/test'
+import { chooseFile } from '../window/choose-file'
 import { NO_RING } from '../window/ring'
 import { STEADY_TEXT } from '../window/still'
 import { expect, test } from '../window/test'
@@ -59,9 +60,11 @@ const overprinted = (page: Page): Promise<string[]> =>
 for (const [name, pictured, window] of PICTURES)
   test(name, async ({ win, page }) => {
     const buffer = gunzipSync(readFileSync(new URL(`recordings/${name}.torus.json.gz`, import.meta.url)))
-    const chooser = page.waitForEvent('filechooser')
-    await page.keyboard.press('Control+o')
-    await (await chooser).setFiles({ name: `${name}.torus.json`, mimeType: 'application/json', buffer })
+    await chooseFile(page, () => page.keyboard.press('Control+o'), {
+      name: `${name}.torus.json`,
+      mimeType: 'application/json',
+      buffer
+    })
     await expect(win.banner).toContainText(`Viewing ${name}`)
     await win.command('Replay the last')
     const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')

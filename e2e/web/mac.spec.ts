@@ -1,6 +1,7 @@
 /** The HTML files on a Mac: its keys in the editor, and Safari's short-lived storage. */
 import type { Page } from '@playwright/test'
 import { EDITOR_URL, WEB_URL } from '../harness/web'
+import { chooseFile } from '../window/choose-file'
 import { dropFile } from '../window/drop'
 import { EditorWindow } from '../window/editor'
 import { LabWindow } from '../window/lab-window'
@@ -13,16 +14,17 @@ async function poseAsSafari(page: Page): Promise<void> {
 }
 
 test('in the editor, the key for Open and a dropped file both replace the code', async ({ page }) => {
-  page.on('filechooser', () => undefined)
   await poseAsSafari(page)
   await page.goto(EDITOR_URL)
   const editor = new EditorWindow(page)
   await expect(editor.button('Run')).toContainText('⌘ ↵')
   await expect(editor.button('Run')).toBeEnabled()
   await expect(page.getByText('may delete your code after seven days without a visit')).toBeVisible()
-  const chooser = page.waitForEvent('filechooser')
-  await editor.code.press('Meta+o')
-  await (await chooser).setFiles({ name: 'node.py', mimeType: 'text/plain', buffer: Buffer.from('chosen = 1') })
+  await chooseFile(page, () => editor.code.press('Meta+o'), {
+    name: 'node.py',
+    mimeType: 'text/plain',
+    buffer: Buffer.from('chosen = 1')
+  })
   await expect(editor.code).toHaveText('chosen = 1')
   await dropFile(editor.code, 'node.txt', 'dropped = 1')
   await expect(editor.code).toHaveText('dropped = 1')

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type Locator, type Page } from '@playwright/test'
 import { ROOT } from '../harness/process'
+import { chooseFile } from './choose-file'
 
 export const STARTER = readFileSync(join(ROOT, 'resources/starters/node.py'), 'utf8')
 export const REFERENCE = readFileSync(join(ROOT, 'e2e/programs/reference/recursive.py'), 'utf8')
@@ -49,9 +50,7 @@ export class EditorWindow {
   }
 
   async open(buffer: Buffer): Promise<void> {
-    const chooser = this.page.waitForEvent('filechooser')
-    await this.button('Open').click()
-    await (await chooser).setFiles({ name: 'node.py', mimeType: 'text/plain', buffer })
+    await chooseFile(this.page, () => this.button('Open').click(), { name: 'node.py', mimeType: 'text/plain', buffer })
   }
 
   /** The text of the downloaded file. */

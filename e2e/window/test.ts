@@ -107,8 +107,6 @@ export const test = base.extend<Fixtures, Workers>({
   calls: async ({ target, page }, use) => {
     const calls: Call[] = []
     const sent = new Map<number, CallFrame>()
-    // Listen from the start so that file choosers are intercepted; a listener added with the click may be too late.
-    page.on('filechooser', () => undefined)
     if (target === 'web') await page.exposeFunction('reportCall', (call: Call) => void calls.push(call))
     page.on('websocket', (socket) => {
       socket.on('framesent', ({ payload }) => {
