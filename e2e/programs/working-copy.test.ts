@@ -203,6 +203,8 @@ test('a copy keeps a package that lies in `venv`, but no `venv` for the sake of 
   expect(await filesOf({ ...installed, 'venv/src/node.py': '' })).toContain('venv/src/node.py')
   const own = { 'venv/src/chord/node.py': '', 'venv/src/chord/pyproject.toml': '' }
   expect(await filesOf({ ...installed, ...own })).toContain('venv/src/chord/node.py')
+  const cloned = { 'venv/src/chord/node.py': '', 'venv/src/chord/.git/HEAD': '' }
+  expect(await filesOf({ ...installed, ...cloned })).toContain('venv/src/chord/node.py')
   const editable = { 'venv/src/dep/.git/HEAD': '', 'venv/src/dep/python/setup.py': '' }
   expect(await filesOf({ ...installed, ...editable, 'node.py': '' })).toEqual(['node.py'])
 })

@@ -12,6 +12,8 @@ const ENVIRONMENT_PARTS = /^(lib(64)?\/(python\d.*|site-packages)|(bin|scripts)\
 const INSTALLED_FILES = '{bin,Scripts,lib,lib64,Lib,include,Include,share,etc}/**'
 /** pip checks out the repository of an editable package into `src/NAME`. */
 const CHECKOUTS = 'src/*/.{git,hg,svn,bzr}'
+/** pip installs only from a repository that has one of these. */
+const PROJECT_FILES = '**/{setup.py,pyproject.toml}'
 
 /** The paths have `/` between their parts. */
 export interface Copy {
@@ -133,7 +135,9 @@ function isEnvironmentPart(top: string, path: string): boolean {
 
 /** Whether a virtual environment has a Python file outside its own folders, where only a student puts one. */
 function holdsPython(cwd: string): boolean {
-  const editable = globSync(CHECKOUTS, { cwd }).map((file) => dirname(file) + sep)
+  const editable = globSync(CHECKOUTS, { cwd })
+    .map((file) => dirname(file) + sep)
+    .filter((folder) => globSync(PROJECT_FILES, { cwd: join(cwd, folder) }).length > 0)
   const files = globSync('**/*.py', { cwd, exclude: [INSTALLED_FILES] })
   return files.some((file) => !editable.some((folder) => file.startsWith(folder)))
 }
