@@ -60,6 +60,16 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     expect(output).not.toContain('absolute path')
   })
 
+  test('advise an absolute path for a file outside, although a submission that ignores it passes', async () => {
+    folderWith('outside/shared', 'config.json', '{}')
+    folderWith('outside/class/ada', 'node.py', NODE)
+    folderWith('outside/class/bob', 'node.py', `import sys\nopen(sys.argv[1]).close()\n${NODE}`)
+    const path = '../../shared/config.json'
+    const { output } = await grade(`outside/class/* --program "python3 node.py ${path}" --no-isolate --out outside-out`)
+    expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
+    expect(output).toContain(`Name it by its absolute path: ${path}\n`)
+  })
+
   test('name --env if a command needs a variable that it did not get', async () => {
     addStudent('variable/ada')
     const run = (more = '') => grade(`variable/ada --program '$PY node.py' --out variable-out ${more}`, 'PY=python3')

@@ -12,7 +12,7 @@ import {
   isClassFile,
   STUDENT_PAGE
 } from '../../programs/grading/earlier-output'
-import { diskEntry, type Entry, isLitter, reasonOf } from '../../programs/grading/entries'
+import { diskEntry, type Entry, isLitter, partsOf, reasonOf } from '../../programs/grading/entries'
 import { type Graded, scoreOf, statusOf } from '../../programs/grading/graded'
 import { Grader, type Plan, removeScratch } from '../../programs/grading/grader'
 import { giveToCaller, isOnlyForRoot, makeGradesFolder } from '../../programs/grading/grades-folder'
@@ -224,9 +224,10 @@ function outputsOf(
 /** A command that works in a submission's own folder may fail in its copy. */
 function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe[]): void {
   if (graded.length === 1 || graded.every(({ attention }) => attention === null)) return
-  // A level that passed shows that a copy can have the command's files.
-  if (graded.some(({ results }) => results.some(({ outcome }) => outcome === 'passed'))) return
-  for (const path of new Set(recipes.flatMap(pathsOutsideCopy)))
+  // A pass suggests that a path inside is each student's own file. A path outside may just be unused by that program.
+  const hasPass = graded.some(({ results }) => results.some(({ outcome }) => outcome === 'passed'))
+  const paths = recipes.flatMap(pathsOutsideCopy).filter((path) => !hasPass || partsOf(path).includes('..'))
+  for (const path of new Set(paths))
     printLine(
       oneLine(
         `The submissions ran in copies, which may lack a file of the command. Name it by its absolute path: ${path}`
