@@ -1,7 +1,7 @@
 /** Pods that are lost together return one at a time, and the first must not wait for the second. */
 import { expect, test } from 'vitest'
 import { CAN_RUN, Machines } from './machines'
-import { Operator, TEST_OPTIONS } from './ring'
+import { Operator, TEST_OPTIONS, WAIT } from './ring'
 import { podAddress, StatefulSet } from './stateful-set'
 
 test.runIf(CAN_RUN).each([
@@ -21,6 +21,7 @@ test.runIf(CAN_RUN).each([
   await pods.lose(lost)
   await pods.reconcile()
   await operator.expectReadable(at)
-  const [, listed] = await operator.expectStatus(at, 0, /^(\d+) nodes · each names the next as its successor\n/)
-  expect(Number(listed)).toBe(count)
+  // The last pod can be ready before the others name it.
+  const whole = new RegExp(`^${count} nodes · each names the next as its successor\\n`)
+  await expect.poll(() => operator.status(at), WAIT).toMatchObject({ code: 0, out: expect.stringMatching(whole) })
 })
