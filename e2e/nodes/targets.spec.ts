@@ -31,6 +31,19 @@ test('a click selects a node although the pointer drifts, and a drag pans', { ta
   await expect(win.row(B)).toHaveAttribute('aria-selected', 'true')
 })
 
+test(
+  'a click selects a node that changes its look while the button is down',
+  { tag: '@ci' },
+  async ({ win, page, lab }) => {
+    await win.disc(B).hover()
+    await page.mouse.down()
+    await lab.call('node.hang', { node: B })
+    await expect(win.disc(B)).toHaveAttribute('data-state', 'hung')
+    await page.mouse.up()
+    await expect(win.row(B)).toHaveAttribute('aria-selected', 'true')
+  }
+)
+
 test('a Shift click that trembles is no lasso', async ({ win, page }) => {
   await win.disc(A).click()
   await win.disc(B).hover()
