@@ -60,12 +60,21 @@ function Search() {
           placeholder="Search or run a command"
           aria-label="Search or run a command"
           autoSelect="always"
+          onKeyDown={runFirstResult}
         />
         <Kbd>Esc</Kbd>
       </div>
       <Results text={text} />
     </Ariakit.ComboboxProvider>
   )
+}
+
+/** Ariakit highlights the first result a moment after it is listed, and ignores Enter until then. */
+function runFirstResult(event: React.KeyboardEvent): void {
+  const list = event.currentTarget.closest('.palette')?.querySelector('.palette-list')
+  if (event.key !== 'Enter' || event.defaultPrevented || list?.querySelector('[data-active-item]') !== null) return
+  event.preventDefault()
+  list.querySelector<HTMLElement>('[role=option]')?.click()
 }
 
 function KeyItem({ row }: { row: KeyRow }) {

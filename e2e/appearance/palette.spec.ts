@@ -1,0 +1,21 @@
+/** The command palette, for a user who types faster than it highlights. */
+import { expect, test } from '../window/test'
+
+test('Enter runs the first result as soon as it is listed', { tag: '@ci' }, async ({ win, page }) => {
+  await page.keyboard.press('ControlOrMeta+k')
+  const palette = win.dialog('Search or run a command')
+  const field = palette.getByRole('combobox')
+  await field.fill('no such command')
+  await expect(palette).toContainText('Nothing matches.')
+  await palette.evaluate((root) => {
+    const observer = new MutationObserver(() => {
+      if (root.querySelector('[role=option]') === null) return
+      observer.disconnect()
+      const enter = new KeyboardEvent('keydown', { key: 'Enter', bubbles: true, cancelable: true })
+      root.querySelector('input')?.dispatchEvent(enter)
+    })
+    observer.observe(root, { childList: true, subtree: true })
+  })
+  await field.fill('Add node')
+  await win.expectIdeal(9)
+})
