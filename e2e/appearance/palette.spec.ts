@@ -1,4 +1,4 @@
-/** The command palette, for a user who types faster than it highlights. */
+/** Which result of the command palette Enter runs. */
 import { expect, test } from '../window/test'
 
 test('Enter runs the first result as soon as it is listed', { tag: '@ci' }, async ({ win, page }) => {
@@ -18,4 +18,15 @@ test('Enter runs the first result as soon as it is listed', { tag: '@ci' }, asyn
   })
   await field.fill('Add node')
   await win.expectIdeal(9)
+})
+
+test('a result stays highlighted after the pointer has left the list', async ({ win, page }) => {
+  await page.keyboard.press('ControlOrMeta+k')
+  const second = win.dialog('Search or run a command').getByRole('option').nth(1)
+  await second.hover()
+  await second.hover({ position: { x: 10, y: 10 } })
+  await expect(second).toHaveAttribute('data-active-item')
+  await page.mouse.move(5, 500, { steps: 1 })
+  await page.evaluate(() => new Promise(requestAnimationFrame))
+  await expect(second).toHaveAttribute('data-active-item')
 })

@@ -69,10 +69,11 @@ function Search() {
   )
 }
 
-/** Ariakit highlights the first result a moment after it is listed, and ignores Enter until then. */
-function runFirstResult(event: React.KeyboardEvent): void {
+/** Ariakit highlights a search's first result a moment after it is listed, and ignores Enter until then. */
+function runFirstResult(event: React.KeyboardEvent<HTMLInputElement>): void {
+  if (event.key !== 'Enter' || event.defaultPrevented || event.currentTarget.value.trim() === '') return
   const list = event.currentTarget.closest('.palette')?.querySelector('.palette-list')
-  if (event.key !== 'Enter' || event.defaultPrevented || list?.querySelector('[data-active-item]') !== null) return
+  if (list?.querySelector('[data-active-item]') !== null) return
   event.preventDefault()
   list.querySelector<HTMLElement>('[role=option]')?.click()
 }
@@ -166,6 +167,7 @@ function CommandItem({ entry }: { entry: Command }) {
       value={entry.id}
       setValueOnClick={false}
       focusOnHover
+      blurOnHoverEnd={false}
       hideOnClick={false}
       onClick={() => runAfterClose(() => runCommand(entry))}
     >
@@ -183,6 +185,7 @@ function Item(props: { value: string; onRun: () => void; kind: string; children:
       value={props.value}
       setValueOnClick={false}
       focusOnHover
+      blurOnHoverEnd={false}
       hideOnClick={false}
       onClick={() => runAfterClose(props.onRun)}
     >
