@@ -224,7 +224,7 @@ function outputsOf(
 /** A command that works in a submission's own folder may fail in its copy. */
 function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe[]): void {
   if (graded.length === 1 || graded.every(({ attention }) => attention === null)) return
-  // A pass suggests that a path inside is each student's own file. A path outside may just be unused by that program.
+  // If a submission passed, a path within it probably names each student's own file. A path with `..` may be missing.
   const hasPass = graded.some(({ results }) => results.some(({ outcome }) => outcome === 'passed'))
   const paths = recipes.flatMap(pathsOutsideCopy).filter((path) => !hasPass || partsOf(path).includes('..'))
   for (const path of new Set(paths))
