@@ -45,7 +45,9 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
 
   test.each([
     ['--program ".venv/bin/python node.py"', '.venv/bin/python'],
-    ['--program "python3 node.py" --build "cp ../shared/rpc.py ."', '../shared/rpc.py']
+    ['--program "python3 node.py" --build "cp ../shared/rpc.py ."', '../shared/rpc.py'],
+    ['--program "python3 node.py" --build "mkdir run && cd run && cp ../../shared/rpc.py ."', '../../shared/rpc.py'],
+    ['--program "python3 node.py" --build "mkdir run && (cd run) && cp ../shared/rpc.py ."', '../shared/rpc.py']
   ])('say what to change if %s names a file that a copy lacks', async (recipe, path) => {
     for (const name of ['ada', 'bob']) addStudent(`lacking/${name}`)
     const { output } = await grade(`lacking/* ${recipe} --no-isolate --out lacking-out`)
@@ -56,6 +58,15 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     folderWith('present/ada/venv', 'node.py', NODE)
     folderWith('present/bob/venv', 'node.py', 'def (')
     const { output } = await grade('present/* --program "python3 venv/node.py" --no-isolate --out present-out')
+    expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
+    expect(output).not.toContain('absolute path')
+  })
+
+  test('do not advise an absolute path for a file that the command reaches from a subfolder', async () => {
+    folderWith('below/ada', 'node.py', NODE)
+    folderWith('below/bob', 'node.py', 'def (')
+    const recipe = '--build "mkdir run" --program "cd run && python3 ../node.py"'
+    const { output } = await grade(`below/* ${recipe} --no-isolate --out below-out`)
     expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
     expect(output).not.toContain('absolute path')
   })

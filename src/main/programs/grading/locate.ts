@@ -54,12 +54,17 @@ export function filesOf({ command, build = '' }: Recipe): string[] {
 
 /** The relative paths of a recipe that a working copy cannot have: those outside the submission, or in `.venv` and the like. */
 export function pathsOutsideCopy({ command, build = '' }: Recipe): string[] {
-  const isOutside = (word: string): boolean =>
-    !isAbsolute(word) &&
-    !/^[$~%]/.test(word) &&
-    /[\\/]/.test(word) &&
-    (IN_VIRTUAL_ENVIRONMENT.test(word) || partsOf(word).some((part) => part === '..' || isLitter(part)))
-  return [build, command].flatMap(wordsOf).filter(isOutside)
+  return [build, command].flatMap((line) => {
+    let folder = '.'
+    return wordsOf(line).filter((word, i, words) => {
+      if (isAbsolute(word) || /^[$~%]/.test(word)) return false
+      const path = posix.join(folder, ...partsOf(word))
+      // The words do not show where a subshell ends, and with it the effect of its `cd`.
+      if (words[i - 1] === 'cd' && !line.includes('(')) folder = path
+      const isOutside = partsOf(path)[0] === '..' || IN_VIRTUAL_ENVIRONMENT.test(word) || partsOf(word).some(isLitter)
+      return isOutside && /[\\/]/.test(word)
+    })
+  })
 }
 
 interface Match {
