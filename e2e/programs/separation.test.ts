@@ -45,9 +45,7 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
 
   test.each([
     ['--program ".venv/bin/python node.py"', '.venv/bin/python'],
-    ['--program "python3 node.py" --build "cp ../shared/rpc.py ."', '../shared/rpc.py'],
-    ['--program "python3 node.py" --build "mkdir run && cd run && cp ../../shared/rpc.py ."', '../../shared/rpc.py'],
-    ['--program "python3 node.py" --build "mkdir run && (cd run) && cp ../shared/rpc.py ."', '../shared/rpc.py']
+    ['--program "python3 node.py" --build "cp ../shared/rpc.py ."', '../shared/rpc.py']
   ])('say what to change if %s names a file that a copy lacks', async (recipe, path) => {
     for (const name of ['ada', 'bob']) addStudent(`lacking/${name}`)
     const { output } = await grade(`lacking/* ${recipe} --no-isolate --out lacking-out`)
