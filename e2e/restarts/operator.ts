@@ -162,7 +162,8 @@ export class Operator {
     this.#note(`${command.join(' ')}: ${output.trim()}`, [])
     if (code !== 0) return
     this.#usual.set(member, retained)
-    rmSync(otherFolder(member, retained), { recursive: true })
+    // A node that has started with its other folder may ask for the same declaration again.
+    rmSync(otherFolder(member, retained), { recursive: true, force: true })
   }
 
   resume(): void {
