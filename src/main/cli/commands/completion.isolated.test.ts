@@ -129,8 +129,10 @@ describe('help and completion', () => {
       ([typed]) => `zpty -w z 'torus-lab ${typed}'$'\\t@'; zpty -r z said '*<*>*'; print -r -- "$said"`
     )
     const start = `zmodload zsh/zpty; zpty z ${shell} ${shell === 'bash' ? '--norc' : '-f'} -i; zpty -w z 'source ./rc'`
+    // A shell writes its history when it ends, so it must end before the folder is removed.
+    const end = 'zpty -w z exit; zpty -r z > /dev/null; while zpty -t z; do sleep 0.01; done'
     const env = { ...process.env, HISTFILE: join(cwd, '.history'), INPUTRC: '/dev/null', TERM: 'vt100' }
-    const { stdout } = await promisify(execFile)('zsh', ['-f', '-c', [start, ...press].join('\n')], { cwd, env })
+    const { stdout } = await promisify(execFile)('zsh', ['-f', '-c', [start, ...press, end].join('\n')], { cwd, env })
     const expected = COMPLETED.map(([typed, word]) => {
       const words = typed.split(' ')
       // A completed word is followed by a space.
