@@ -1,13 +1,13 @@
 /** Measures the memory that the test's process retains. */
 import { setImmediate } from 'node:timers/promises'
-import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect } from 'vitest'
 
 export const MIB = 1024 * 1024
 
 setFlagsFromString('--expose-gc')
-const collect = runInNewContext('gc') as () => void
+const collect = runInNewContext('gc') as NodeJS.GCFunction
 
 /** The heap and the buffers after a collection. */
 export async function usedBytes(): Promise<number> {
@@ -22,10 +22,10 @@ export async function usedBytes(): Promise<number> {
   return heapUsed + external
 }
 
-/** The resident memory after a collection, without the heap's free space. Unlike `usedBytes`, it includes native memory. */
+/** The resident memory after a collection. Unlike `usedBytes`, it includes native memory. */
 export async function residentBytes(): Promise<number> {
   await usedBytes()
-  // The heap's total size includes pages that were never touched, and so are not resident.
-  const heap = getHeapStatistics()
-  return process.memoryUsage.rss() - (heap.total_physical_size - heap.used_heap_size)
+  // After an ordinary collection, V8 keeps hundreds of MiB of free pages that its statistics do not show.
+  collect({ type: 'major', execution: 'sync', flavor: 'last-resort' })
+  return process.memoryUsage.rss()
 }
