@@ -223,17 +223,6 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     expect(rows).toMatchObject([{ status: 'graded', score: '0' }])
   })
 
-  test('need no attention for an archive that their script runs, but for one that it does not', async () => {
-    const files = { 'app.zip': zip({ '__main__.py': BROKEN }), 'run.sh': `# Not final.zip\nexec ${PYTHON} ./app.zip\n` }
-    create('../scripted/a', { files })
-    create('../scripted/b', { files: { ...files, 'final.zip': zip(PLAIN) } })
-    for (const program of ['', '--program "sh run.sh"'])
-      expect(await rowsOf(`--class scripted --no-isolate ${program}`, `--levels "${STORE}"`)).toMatchObject([
-        { status: 'graded', score: '0' },
-        { status: 'needs attention' }
-      ])
-  })
-
   test('need attention if they fail without their virtual environment', async () => {
     const files = { ...PLAIN, ...environment('.venv'), '.venv/lib/python3.11/site-packages/extra.py': '' }
     const lazy = NODE.replace('node.store[body["key"]] = ', 'import extra; node.store[body["key"]] = ')

@@ -80,11 +80,6 @@ export class Sources {
     return [...this.usedBy([file])].some((one) => this.#textOf(one).includes(PROTOCOL_WORD))
   }
 
-  /** The paths that a shell script names; none for a file of another type. */
-  pathsInScript(file: string): string[] {
-    return typeOf(file) === '.sh' ? this.#referencesOf(file).map((path) => posix.normalize(path)) : []
-  }
-
   /** Whether any file has `name` in its text. */
   mentions(name: string): boolean {
     return [...this.#sources, ...this.#otherFiles].some((file) => this.#textOf(file).includes(name))

@@ -81,11 +81,9 @@ export async function prepare(
     program = [...errors.slice(0, cause instanceof NoProgram ? 1 : 0), cause.message].join(' ')
   }
   for (const [alias, file] of aliases) if (saved.has(file)) addAlias(pathBelow(root, file), pathBelow(root, alias))
-  const sources = new Sources(root, own, [])
-  const others = unpacks ? [] : unnamed(own, recipes, sources)
   const all = [
     ...remarks,
-    ...archiveRemarks(others),
+    ...(unpacks ? [] : archiveRemarks(unnamed(own, recipes))),
     ...firstFew(errors, 'were not unpacked'),
     ...firstFew(
       [...repeated].map((file) => `Of two different files ${file}, the last was used.`),
@@ -102,9 +100,10 @@ export async function prepare(
       file === name || file?.startsWith(`${name}.unpacked/`) === true
     const uploads = superseded.filter(holdsFile).map(({ upload }) => `the earlier upload ${upload}`)
     const twin = file !== null && repeated.has(file) ? ['another file of the same name'] : []
-    const unopened = others.filter(isArchive)
+    const unopened = unpacks ? [] : unnamed(own, recipes).filter(isArchive)
     return { ...located, file: file && shown(file), unused: [...unused.map(shown), ...uploads, ...twin, ...unopened] }
   }
+  const sources = new Sources(root, own, [])
   return {
     program: typeof program === 'string' ? shown(program) : withOtherVersions(program),
     files: [...found].map(shown),
@@ -125,7 +124,7 @@ export async function inspect(folder: string, recipe: Recipe): Promise<Prepared 
   if (program === null || needsComposedAccents(folder, files, sources)) return null
   const used = program.file === null ? [] : sources.usedBy([program.file])
   if ([...used].some((file) => needsRepair(join(folder, file)))) return null
-  const others = unnamed(files, [recipe], sources)
+  const others = unnamed(files, [recipe])
   return {
     program: { ...program, unused: [...program.unused, ...others.filter(isArchive)] },
     files,
@@ -138,9 +137,9 @@ export async function inspect(folder: string, recipe: Recipe): Promise<Prepared 
   }
 }
 
-/** The files that neither a command nor its script names. Either may run an archive, as `python app.zip` does. */
-function unnamed(files: readonly string[], recipes: readonly Recipe[], sources: Sources): string[] {
-  const named = recipes.flatMap(filesOf).flatMap((file) => [file, ...sources.pathsInScript(file)])
+/** The files that no command names. A command may run an archive, as `python app.zip` does. */
+function unnamed(files: readonly string[], recipes: readonly Recipe[]): string[] {
+  const named = recipes.flatMap(filesOf)
   return files.filter((file) => !named.includes(file))
 }
 
