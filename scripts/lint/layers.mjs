@@ -103,6 +103,10 @@ function windowObjection(path, target) {
 const VERDICTS = /^src.main.programs.(judge.|situations.|driver\.ts)/
 const WORDING = /^src.main.programs.explain./
 
+/** The code that runs from a seed, and the files in its modules that only a real lab uses, or that only hash. */
+const SEEDED = /^src.main.(store|sim|invariants|model-check|scenario|host|lab|verify)\b/
+const USES_CRYPTO = /^src.main.(store.(open-store|encrypted-disk|record-codec)|host.platform.secure-random)\.ts$/
+
 /** The module of a path below the root; null for the composition root and for files outside src/. */
 function moduleOf(path) {
   const [top, next, below] = path.split(sep)
@@ -117,6 +121,8 @@ function objection(path, source) {
   if (own === null) return null
   const rules = MODULES[own]
   if (rules === undefined) return `unknown module: ${own}. Add it to scripts/lint/layers.mjs.`
+  if (/^(node:)?crypto$/.test(source) && SEEDED.test(path) && !USES_CRYPTO.test(path))
+    return 'this code also runs from a seed: take the randomness as an argument.'
   if (!source.startsWith('.')) return rules.bans.find(([packages]) => packages.test(source))?.[1] ?? null
   const target = relative('.', resolve(dirname(path), source))
   if (!target.startsWith(`src${sep}`)) return null

@@ -5,7 +5,8 @@ import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { StoredRecord } from '../chord/messages'
 import type { Disk, DiskWrite } from './disk'
-import { type DiskStore, loadStore, openDiskStore } from './disk-store'
+import { type DiskStore, loadStore } from './disk-store'
+import { openDiskStore, systemEnvironment } from './open-store'
 import { recordOf, storeContract } from './test/store-contract'
 
 const folders: string[] = []
@@ -259,7 +260,10 @@ describe('a disk that is full', () => {
     try {
       const disk = new FakeDisk()
       const errors: string[] = []
-      const store = await loadStore(disk, { onError: (text) => errors.push(text) })
+      const store = await loadStore(
+        disk,
+        systemEnvironment((text) => errors.push(text))
+      )
       stores.push(store)
       store.set(recordOf('1'))
       await store.flushed()
@@ -285,7 +289,10 @@ describe('a disk that is full', () => {
 
   test('stays closed, although a caller still awaits a refused write', async () => {
     const disk = new FakeDisk()
-    const store = await loadStore(disk, { onError: () => {} })
+    const store = await loadStore(
+      disk,
+      systemEnvironment(() => {})
+    )
     disk.isFull = true
     store.set(recordOf('1'))
     await store.end()
@@ -296,7 +303,10 @@ describe('a disk that is full', () => {
 
   test('gets the writes of one tick as one batch, the newest for each record', async () => {
     const disk = new FakeDisk()
-    const store = await loadStore(disk, { onError: () => {} })
+    const store = await loadStore(
+      disk,
+      systemEnvironment(() => {})
+    )
     stores.push(store)
     for (let i = 0; i < 100; i++) store.set(recordOf((i % 8).toString(16), i))
     await store.flushed()

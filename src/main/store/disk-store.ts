@@ -2,19 +2,16 @@
  * A persistent store with a full copy in memory. Reads are served from memory. Writes go to disk in sequential batches,
  * and the caller awaits `flushed` before acknowledging one. Corrupt records are quarantined and reported, never served.
  */
-import { randomUUID } from 'node:crypto'
 import type { Id } from '../../shared/ring/ids'
 import type { NodeRef } from '../../shared/model/types'
 import { ChordError } from '../chord/errors'
 import type { Forgotten, StoredRecord } from '../chord/messages'
 import type { Cancel, DurableState, Clock } from '../chord/ports'
 import { MemoryDurableState } from '../chord/services/durable-state'
-import { checkClock } from './clock-check'
-import { claimFor, type Disk, type DiskWrite, openDisk } from './disk'
-import { diskError, reasonOf } from './disk-error'
+import { claimFor, type Disk, type DiskWrite } from './disk'
+import { reasonOf } from './disk-error'
 import { MemoryStore } from './memory-store'
 import { decodeJson, decodeRecord, encodeJson, encodeRecord, diskKeyOf } from './record-codec'
-import { isBlank, unsealed } from './encrypted-disk'
 
 /** Key prefixes of records and of quarantined records. */
 export const RECORDS = 'r'
@@ -34,64 +31,19 @@ export const RETRY_MS = 1000
 /** Number of damaged records that an error message lists. */
 const NAMED = 3
 
-export interface DiskStoreOptions {
+/** What a store takes from outside, so that the simulator can run it from a seed. */
+export interface StoreEnvironment {
   /** Called with a message when records are damaged or the disk refuses a write. */
   onError: (text: string) => void
-  /** Encrypts the folder's contents. It is fixed when the folder is first used. */
-  passphrase?: string | undefined
-  /** Runs a task after a delay; 0 means on a later tick. Default: real time. */
-  later?: Clock['deadline']
-}
-
-export interface OpenedStore {
-  readonly store: DiskStore
-  /** The node that the folder belongs to; null if that is not known yet. */
-  readonly node: Id | null
-  /** Whether no node has used the folder before. */
-  readonly isNew: boolean
-}
-
-/** Opens the store in a node's folder. Throws DiskError. */
-export async function openDiskStore(
-  folder: string,
-  node: Id | undefined,
-  options: DiskStoreOptions
-): Promise<OpenedStore> {
-  const { disk, identity } = await openDisk(folder, KIND, node, options.onError)
-  try {
-    const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, DURABLE_STATE], folder)
-    const store = await loadStore(open, options)
-    checkClock(folder, store, Date.now())
-    return { store, node: identity?.of ?? node ?? null, isNew: identity === null && store.size === 0 }
-  } catch (cause) {
-    await disk.close()
-    throw diskError(folder, cause)
-  }
-}
-
-/** The state that a service saved in a stopped node's folder; null if there is none. Throws DiskError. */
-export async function savedStateIn(
-  folder: string,
-  name: string,
-  passphrase: string | undefined
-): Promise<string | null> {
-  const { disk } = await openDisk(folder, KIND, undefined)
-  try {
-    const prefixes = [RECORDS, DAMAGED, DURABLE_STATE]
-    // `unsealed` would encrypt a blank folder.
-    if (await isBlank(disk, prefixes)) return null
-    const store = new DiskStore(await unsealed(disk, passphrase, prefixes, folder), { onError: () => undefined })
-    await store.restoreDurableState()
-    return store.durableState.read(name)
-  } finally {
-    await disk.close()
-  }
+  /** Runs a task after a delay; 0 means on a later tick. */
+  later: Clock['deadline']
+  newDiskId: () => string
 }
 
 /** Loads a disk's contents into a store, and reports missing or damaged records. */
-export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<DiskStore> {
-  const { onError } = options
-  const store = new DiskStore(disk, options)
+export async function loadStore(disk: Disk, environment: StoreEnvironment): Promise<DiskStore> {
+  const { onError } = environment
+  const store = new DiskStore(disk, environment)
   const damaged: string[] = []
   const moves: DiskWrite[] = []
   for await (const [diskKey, bytes] of disk.entries(RECORDS)) {
@@ -139,17 +91,6 @@ function missingOf(sum: string, found: number, isSound: boolean): string | null 
     : null
 }
 
-/** A timer that does not keep the process alive. */
-function inRealTime(delayMs: number, task: () => void): Cancel {
-  if (delayMs === 0) {
-    const immediate = setImmediate(task)
-    return () => clearImmediate(immediate)
-  }
-  const timer = setTimeout(task, delayMs)
-  timer.unref()
-  return () => clearTimeout(timer)
-}
-
 export class DiskStore extends MemoryStore {
   readonly #disk: Disk
   readonly #onError: (text: string) => void
@@ -164,13 +105,14 @@ export class DiskStore extends MemoryStore {
   #isReleased = false
   #ringId = ''
   #peers: readonly NodeRef[] | null = null
-  #durableState = new MemoryDurableState(randomUUID(), undefined, (slot, text) => this.#saveState(slot, text))
+  #durableState: DurableState
 
-  constructor(disk: Disk, { onError, later = inRealTime }: DiskStoreOptions) {
+  constructor(disk: Disk, { onError, later, newDiskId }: StoreEnvironment) {
     super()
     this.#disk = disk
     this.#onError = onError
     this.#later = later
+    this.#durableState = this.#stateOf(newDiskId())
   }
 
   /** Loads a record from disk without writing it back. */
@@ -218,12 +160,12 @@ export class DiskStore extends MemoryStore {
     for await (const [name, bytes] of this.#disk.entries(DURABLE_STATE))
       texts.set(name, decodeJson(DURABLE_STATE + name, bytes))
     const name = texts.get(NAME)
-    const isWhole = name != null && ![...texts.values()].includes(null)
-    this.#durableState = new MemoryDurableState(
-      isWhole ? name : randomUUID(),
-      isWhole ? (texts as Map<string, string>) : undefined,
-      (slot, text) => this.#saveState(slot, text)
-    )
+    if (name != null && ![...texts.values()].includes(null))
+      this.#durableState = this.#stateOf(name, texts as Map<string, string>)
+  }
+
+  #stateOf(diskId: string, texts?: Map<string, string>): DurableState {
+    return new MemoryDurableState(diskId, texts, (slot, text) => this.#saveState(slot, text))
   }
 
   override get durableState(): DurableState {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { afterAll, expect, test } from 'vitest'
-import { openDiskStore } from './disk-store'
+import { openDiskStore } from './open-store'
 import { recordOf } from './test/store-contract'
 
 const folder = mkdtempSync(join(tmpdir(), 'sealed-'))

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { resolve } from 'node:path'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 import { RingIdentity } from '../../rpc/link/ring-identity'
-import type { OpenedStore } from '../../store/disk-store'
+import type { OpenedStore } from '../../store/open-store'
 
 export interface IdentitySources {
   /** The identity of the ring that the node was told to join; empty if that ring has none. */

@@ -12,7 +12,7 @@ import type { LabSettings } from '../../../shared/model/types'
 import type { RingVariant } from '../../../shared/ring/ring-variant'
 import { deletedError, DiskError, reasonOf } from '../../store/disk-error'
 import { hasDatabase } from '../../store/leveldb-repair'
-import { savedStateIn } from '../../store/disk-store'
+import { savedStateIn } from '../../store/open-store'
 import {
   quarantine,
   checkPassphrase,

@@ -16,7 +16,7 @@ import { basename, join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { StoredRecord } from '../../chord/messages'
-import { openDiskStore } from '../disk-store'
+import { openDiskStore } from '../open-store'
 import { openOrRecover } from '../recovery'
 import { recordOf } from './store-contract'
 

@@ -2,7 +2,7 @@
  * The disks of a run with disk faults: each node with persistent records uses the real disk store on a simulated disk
  * that can fail. In other runs, whatever a node holds counts as being on its disk immediately.
  */
-import { DiskStore, loadStore } from '../../store/disk-store'
+import { DiskStore, loadStore, type StoreEnvironment } from '../../store/disk-store'
 import type { DataChecker } from './data-checker'
 import type { AckedWrites } from './acked-writes'
 import type { Process } from '../../sim/process'
@@ -28,9 +28,12 @@ const SHARE = 0.8
 export class Disks {
   readonly #world: Around
   readonly #haveFaults: boolean
+  /** The order of disk ids decides which node restarts a ring. */
+  readonly #ids: SimRandom
 
   constructor(world: Around) {
     this.#world = world
+    this.#ids = new SimRandom(`${world.profile.seed}/disk-ids`)
     this.#haveFaults = world.profile.faults.some(({ kind }) => DISK_KINDS.some((one) => one === kind))
   }
 
@@ -45,18 +48,22 @@ export class Disks {
     if (slot.disk === null && slot.hasDisk) {
       const disk = new SimDisk(new SimRandom(`${this.#world.profile.seed}/disk/${slot.index}/${slot.incarnations}`))
       slot.disk = disk
-      slot.store = new DiskStore(disk, this.#options(slot, disk))
+      slot.store = new DiskStore(disk, this.#environment(slot, disk))
     }
     slot.hasDisk = slot.disk !== null
     slot.disk?.runs(process)
   }
 
-  #options(slot: Slot, disk: SimDisk, reported: string[] = []): Parameters<typeof loadStore>[1] {
+  #environment(slot: Slot, disk: SimDisk, reported: string[] = []): StoreEnvironment {
     const onError = (text: string): void => {
       reported.push(text)
       this.#world.log(`${name(slot)}: ${text}`)
     }
-    return { onError, later: (ms, task) => disk.later(ms, task) }
+    return {
+      onError,
+      later: (ms, task) => disk.later(ms, task),
+      newDiskId: () => this.#ids.next().toString(16).slice(2)
+    }
   }
 
   /** Loads a slot's disk for its next process. Resolves to the reason why that process cannot start, or null. */
@@ -68,7 +75,7 @@ export class Disks {
     ledger.destroy(damaged, [disk.image(), ...this.#others(slot)], clock.now())
     const reported: string[] = []
     const { forgotten } = slot.store
-    slot.store = await loadStore(disk, this.#options(slot, disk, reported))
+    slot.store = await loadStore(disk, this.#environment(slot, disk, reported))
     // Damage also voids the notes on collected tombstones.
     if (damaged.size > 0) data.destroyed(Object.assign(damaged, { forgotten }))
     if (damaged.size > 0 !== reported.length > 0)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { CLEAN_KINDS, DISK_KINDS, PLANNED_KINDS, type PlannedKind } from './planned-fault'
-import { DEFAULT_CLIENTS, profileOf } from './profile'
+import { DEFAULT_CLIENTS, type Profile, profileOf } from './profile'
 import { EXTRA_SEEDS } from '../test/seeds'
 import { shrink } from './shrink'
 import { type RunResult, simulate } from './simulation'
@@ -18,6 +18,17 @@ describe('a run', () => {
     const first = await simulate(1, options)
     expect(await simulate(1, options)).toEqual(first)
     expect((await simulate(2, options)).trace).not.toBe(first.trace)
+  })
+
+  test('is deterministic with rosters on simulated disks, whose ids decide which node restarts the ring', async () => {
+    const hasBoth = ({ keepsRosters, faults }: Profile) =>
+      keepsRosters && faults.some(({ kind }) => DISK_KINDS.some((one) => one === kind))
+    const seeds = Array.from({ length: 500 }, (_, i) => i + 1).filter((seed) => hasBoth(profileOf(seed, 1000, 3)))
+    expect(seeds.length).toBeGreaterThanOrEqual(4)
+    for (const seed of seeds.slice(0, 4)) {
+      const options = { events: 1000, replicas: 3 }
+      expect(await simulate(seed, options)).toEqual(await simulate(seed, options))
+    }
   })
 
   test('violates no predicate, whatever the faults', async () => {

@@ -24,7 +24,11 @@ function simulatedFolder(timers: Timers): DataFolder {
       const onError = (text: string) => {
         throw new Error(text)
       }
-      return loadStore(disk, { onError, later: (delayMs, task) => timers.deadline(delayMs, task) })
+      return loadStore(disk, {
+        onError,
+        later: (delayMs, task) => timers.deadline(delayMs, task),
+        newDiskId: () => node
+      })
     },
     note: async () => {},
     setRingId: () => {},
