@@ -1,4 +1,4 @@
-/** The "How to check" cells of the guarantees in docs/internals/replication.md that need processes. */
+/** The "How to check" cells of the guarantees in docs/run/guarantees.md that need processes. */
 import { describe, expect, test } from 'vitest'
 import { CAN_RUN, Machines } from './machines'
 import { addressOf, idOf, Ring, TEST_OPTIONS } from './ring'

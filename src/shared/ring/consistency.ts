@@ -1,4 +1,4 @@
-/** Consistency levels: how many replicas a request involves, and what that guarantees (docs/internals/replication.md). */
+/** Consistency levels: how many replicas a request involves, and what that guarantees (docs/run/guarantees.md). */
 
 /** Levels that any replica can serve, with a fixed replica count. The names follow Cassandra's. */
 const COUNTS = ['one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight'] as const

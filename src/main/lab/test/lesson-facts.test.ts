@@ -129,7 +129,7 @@ describe('clocks', () => {
     expect(accepted('clocks', /90 s behind/)).toBe('150 s')
   })
 
-  // docs/learn/clocks.md and docs/internals/replication.md state this.
+  // docs/learn/clocks.md and docs/run/guarantees.md state this.
   test.each([
     { level: 'one', winner: 'earlier' },
     { level: 'quorum', winner: 'later' }

@@ -1,5 +1,5 @@
 /**
- * Exceptions to the guarantees of docs/internals/replication.md, in which a node restarts a range whose holder is
+ * Exceptions to the guarantees of docs/run/guarantees.md, in which a node restarts a range whose holder is
  * running. The operator's only sign is the lossy view, which the log reports.
  */
 import { expect, test } from 'vitest'
