@@ -4,7 +4,7 @@ import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
 /** The last release that changed the RPCs between nodes incompatibly (docs/internals/releasing.md). */
-export const PROTOCOL_VERSION = '0.10.0'
+export const PROTOCOL_VERSION = '0.11.0'
 
 /** The peer of a link has a different protocol version. */
 export class VersionMismatch extends ChordError {
