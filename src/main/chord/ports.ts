@@ -110,6 +110,8 @@ export interface Store {
   forgotten: readonly Forgotten[]
   /** Throws ChordError `full` if the store is read-only or cannot grow by `bytes`. Call it before applying a write. */
   check(bytes: number): void
+  /** Whether half of any limit that `check` enforces is used up. */
+  readonly isHalfFull: boolean
   /**
    * Resolves once all earlier writes are as durable as this store can make them; returns null if they already are.
    * Rejects with ChordError `full`. Await it before acknowledging a write.

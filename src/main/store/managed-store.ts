@@ -20,7 +20,7 @@ export interface ManagedStore extends Store {
   /** Called whenever the disk refuses a write, and when it accepts one again. */
   onRefusal: () => void
   /** A size limit shared with other stores; null for no limit. */
-  budget: Pick<Store, 'check'> | null
+  budget: Pick<Store, 'check' | 'isHalfFull'> | null
   /** Unnamed values held in addition to the records; null if there are none. */
   beside: UnnamedValues | null
   /** Persistent storage for services; null if this store offers none. */

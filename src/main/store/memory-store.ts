@@ -38,6 +38,10 @@ export class MemoryStore implements ManagedStore {
     this.budget?.check(bytes)
   }
 
+  get isHalfFull(): boolean {
+    return this.budget?.isHalfFull ?? false
+  }
+
   get forgotten(): readonly Forgotten[] {
     return this.#deletions
   }

@@ -356,9 +356,10 @@ export class ViewReconciler {
     const name = textOf(view)
     const coordinator = this.#deps.localCoordinatorFor(view)
     if (coordinator === undefined || this.#comparing.has(name)) return
-    if (view.members.length === 1) return this.#collectOrMerge(view, Number.POSITIVE_INFINITY)
+    if (view.members.length === 1) return this.#collectOrMerge(coordinator, Number.POSITIVE_INFINITY)
     const inSyncAtMs = this.#inSyncAtMs.get(name)
-    if (inSyncAtMs !== undefined && (!calm || this.#deps.clock.now() < inSyncAtMs + COMPARE_MS)) return
+    const isUrgent = this.#deps.tombstones.isUrgent(view, coordinator.hasHalfFullMember)
+    if (inSyncAtMs !== undefined && !isUrgent && (!calm || this.#deps.clock.now() < inSyncAtMs + COMPARE_MS)) return
     this.#comparing.set(name, Number.POSITIVE_INFINITY)
     detach(
       this.#deps.clock,
@@ -367,7 +368,7 @@ export class ViewReconciler {
           (found) => {
             if (found === 'same') this.#inSyncAtMs.set(name, this.#deps.clock.now())
             // Do not insist on `same`: under steady writes something always differs.
-            if (found !== 'unreached') this.#collectOrMerge(view, this.#comparing.get(name) ?? 0)
+            if (found !== 'unreached') this.#collectOrMerge(coordinator, this.#comparing.get(name) ?? 0)
           },
           () => {}
         )
@@ -376,13 +377,13 @@ export class ViewReconciler {
   }
 
   /** All members hold the same old records, so the next view may collect old tombstones, or merge with a neighbour. */
-  #collectOrMerge(view: View, inSyncUpToMs: number): void {
+  #collectOrMerge({ view, hasHalfFullMember }: Coordinator, inSyncUpToMs: number): void {
     const { replica, viewChange, tombstones } = this.#deps
     const acceptor = replica.state.acceptors.find((one) => one.view === view)
     if (acceptor === undefined || acceptor.promised !== null || viewChange.isChanging(view) || this.#backsOff(view))
       return
     const forgettableMs = tombstones.forgettableMs(view, inSyncUpToMs)
-    const forgottenMs = tombstones.horizon(view, forgettableMs)
+    const forgottenMs = tombstones.horizon(view, forgettableMs, hasHalfFullMember)
     if (forgottenMs !== null)
       detach(this.#deps.clock, this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }]))
     else this.#merges.consider(view, forgettableMs)

@@ -260,7 +260,8 @@ export class Replica {
   }
 
   #toViewAnswer({ verdict, promised, newer }: AcceptorReply): ViewAnswer {
-    return { verdict, promised, newer, life: this.incarnation.life }
+    const { isHalfFull } = this.#deps.storage.store
+    return { verdict, promised, newer, life: this.incarnation.life, isHalfFull }
   }
 }
 

@@ -13,7 +13,7 @@ test('a record is not sent before all the writes that it replaced, however many 
     batchRecords: CHUNK_RECORDS,
     send: (records, past) => {
       sent.push([records.length, past.length])
-      return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
+      return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '', isHalfFull: false })
     },
     onReplicated: ({ key }) => replicated.push(key),
     isRecent: () => true,
@@ -45,7 +45,7 @@ test('expired replaced writes are dropped from the queue of a member that keeps 
     send: (_, past) => {
       if (!isTaken) return Promise.resolve(null)
       arrived += past.length
-      return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '' })
+      return Promise.resolve({ verdict: 'granted', promised: null, newer: [], life: '', isHalfFull: false })
     },
     onReplicated: () => {},
     isRecent: ({ version }) => version.wallMs >= written - recent,

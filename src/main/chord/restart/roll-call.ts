@@ -20,6 +20,7 @@ export async function callFolders(
       continue
     const present = found.filter((one) => folders.some(({ disk }) => disk === standingOf(one)?.disk))
     const missing = exchange.missingAmong(folders, found).sort((a, b) => (a.node.address < b.node.address ? -1 : 1))
-    return { present: present.map(({ node }) => node), missing }
+    const areAllServing = missing.length === 0 && present.every((one) => standingOf(one)?.phase === 'serving')
+    return { present: present.map(({ node }) => node), missing, areAllServing }
   }
 }

@@ -23,7 +23,7 @@ afterEach(async () => {
 })
 
 const mismatch = (old: NodeRef, own: NodeRef): string =>
-  `nodes of two releases: ${old.address} has protocol version "0.2.0", ${own.address} has "0.10.0": stop all nodes of the ring, and start them with one release`
+  `nodes of two releases: ${old.address} has protocol version "0.2.0", ${own.address} has "0.11.0": stop all nodes of the ring, and start them with one release`
 
 /** Identifies itself and answers a hello with the old version. */
 async function releasedNode(): Promise<NodeRef> {

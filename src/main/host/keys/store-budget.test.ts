@@ -4,6 +4,7 @@ import { Storage } from '../../chord/records/storage'
 import { SimClock } from '../../sim/clock'
 import { MemoryStore } from '../../store/memory-store'
 import { SPACE_160 } from '../../../shared/ring/ids'
+import { MAX_STORED_KEYS } from '../../../shared/ring/limits'
 import { KeyIndex } from './key-index'
 import { StoreListener } from './store-listener'
 import { StoreBudget } from './store-budget'
@@ -52,4 +53,16 @@ it('lets keys be deleted or made smaller, and answers a retry, when the nodes ar
   expect(await write('a', 899, 'smaller')).toBe('written')
   expect(await write('a', 0, 'deletion')).toBe('written')
   expect(await write('b', 1, 'second')).toBe('written')
+})
+
+it('is half full once half of any limit of its thread is used up', () => {
+  const budget = new StoreBudget(20_000)
+  const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0 })
+  const { store } = new StoreListener(new MemoryStore(), ID, index, budget)
+  store.set(record('a', 5000))
+  expect([store.isHalfFull, budget.isHalfFull(MAX_STORED_KEYS / 2)]).toEqual([false, true])
+  budget.share(2)
+  expect(store.isHalfFull).toBe(true)
+  store.set(record('a', 0))
+  expect(store.isHalfFull).toBe(false)
 })

@@ -36,6 +36,12 @@ export class StoreBudget {
     this.#checkOne('keys', keys, 1, MAX_STORED_KEYS * this.#threads)
   }
 
+  /** Whether half of any limit is used up. */
+  isHalfFull(keys: number): boolean {
+    const share = this.#threads * Math.max(this.#bytes / this.#maxBytes, this.#records / MAX_STORED_RECORDS)
+    return Math.max(share, keys / MAX_STORED_KEYS) >= 0.5
+  }
+
   #checkOne(unit: string, held: number, more: number, processLimit: number): void {
     const limit = Math.floor(processLimit / this.#threads)
     if (held + more > limit)

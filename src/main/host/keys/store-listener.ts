@@ -32,7 +32,12 @@ export class StoreListener {
     this.#budget = budget
     this.#onSentToRemote = onSentToRemote
     for (const record of this.#all()) this.#changed(undefined, record)
-    store.budget = { check: (bytes) => budget.check(bytes, index.size) }
+    store.budget = {
+      check: (bytes) => budget.check(bytes, index.size),
+      get isHalfFull() {
+        return budget.isHalfFull(index.size)
+      }
+    }
     store.onChange = (before, record) => this.#changed(before, record)
   }
 

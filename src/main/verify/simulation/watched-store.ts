@@ -5,10 +5,12 @@ import type { Forgotten, RecordPosition, StoredRecord } from '../../chord/messag
 import type { Store } from '../../chord/ports'
 
 export class WatchedStore implements Store {
+  readonly isHalfFull: boolean
   readonly #inner: Store
   readonly #onDrop: (record: StoredRecord) => void
 
-  constructor(inner: Store, onDrop: (record: StoredRecord) => void) {
+  constructor(inner: Store, isHalfFull: boolean, onDrop: (record: StoredRecord) => void) {
+    this.isHalfFull = isHalfFull
     this.#inner = inner
     this.#onDrop = onDrop
   }
