@@ -7,6 +7,7 @@ import type { NodeRef } from '../../src/shared/model/types'
 import { mulberry32 } from '../../src/shared/util/random'
 import type { Method } from '../../src/main/chord/messages'
 import { arbitraryMessages } from '../../src/main/rpc/test/arbitrary-messages'
+import { goAwayAmidCalls, GOAWAY_CODES } from '../../src/main/rpc/test/goaway'
 import { encode } from '../../src/main/rpc/wire/codec'
 import { FrameWriter } from '../../src/main/rpc/wire/frames'
 import { METHODS } from '../../src/main/rpc/wire/messages'
@@ -35,6 +36,8 @@ const TIMEOUT_MS = 500
 const RAW_SHARE = 20
 /** One in this many attempts interrupts well-formed calls. */
 const INTERRUPTED_SHARE = 40
+/** One in this many attempts ends its connection with a GOAWAY frame. */
+const GOAWAY_SHARE = 30
 /** One in this many attempts uses a link. */
 const LINK_SHARE = 8
 
@@ -57,6 +60,11 @@ export async function attack(target: Target, seed: number, messages: number): Pr
       if (below(chance, INTERRUPTED_SHARE) === 0) {
         count('interrupted calls')
         await interruptCalls(portOf(oneOf(chance, target.nodes)), { next: chance })
+        continue
+      }
+      if (below(chance, GOAWAY_SHARE) === 0) {
+        count('GOAWAY')
+        await goAwayAmidCalls(portOf(oneOf(chance, target.nodes)), oneOf(chance, GOAWAY_CODES))
         continue
       }
       const name = oneOf(chance, NAMES)

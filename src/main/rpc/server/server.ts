@@ -16,6 +16,7 @@ import { decode, encode } from '../wire/codec'
 import { Connections } from './connections'
 import type { ConnectionGuard, ServerTimeouts } from './connections'
 import { serveDirectly, type UnaryCall, type UnaryHandler } from './direct-calls'
+import { surviveGoaways } from './goaway'
 import type { Credentials } from '../security/credentials'
 import { MEMBERS_ONLY, METHODS } from '../wire/messages'
 import { observerDefinition, observerImplementation, type Watched } from './observer-service'
@@ -123,6 +124,7 @@ export class RingServer implements NodeServer {
       named: (peer) => connections.of(peer)?.named,
       hasObservers: () => this.#watched !== null && this.#watched.credentials !== credentials
     })
+    surviveGoaways()
     // Channelz stays enabled: without it grpc-js does not track its sessions and cannot abort them.
     const server = new Server({
       'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
