@@ -20,9 +20,9 @@ test('a node survives a GOAWAY with any code that arrives while it has replies t
   node.stderr.on('data', (chunk) => (complaints += String(chunk)))
   let address = ''
   for await (const line of createInterface(node.stdout)) {
-    const said = JSON.parse(line) as { event: string; address: string }
-    if (said.event !== 'running') continue
-    address = said.address
+    const printed = JSON.parse(line) as { event: string; address: string }
+    if (printed.event !== 'running') continue
+    address = printed.address
     break
   }
   const client = new RingClient(address)
