@@ -92,9 +92,11 @@ function isStable(path: string, manual: string): boolean {
   return command === undefined || manual.includes(`\`${command}\``)
 }
 
+/** The upgrade steps are left out, because they also name commands that are not stable. */
 function readManual(): string {
-  const pages = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-  return pages.flatMap((page) => (page.endsWith('.md') ? readFileSync(join(ROOT, 'docs', page), 'utf8') : [])).join('')
+  const files = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+  const pages = files.filter((file) => file.endsWith('.md') && file !== join('run', 'upgrade.md'))
+  return pages.map((page) => readFileSync(join(ROOT, 'docs', page), 'utf8')).join('')
 }
 
 /** The stable routes with their parameters and statuses, and the schemas that they lead to. */
