@@ -8,6 +8,24 @@ import { startProgram } from '../harness/process'
 import { CLI, type Member, ProcessRing, SECRET } from './process-ring'
 
 const TOKEN = 'the-token-of-the-lab-of-this-test'
+const ENV = { TORUS_LAB_TOKEN: TOKEN, TORUS_LAB_RING_TOKEN: mintToken(SECRET, 'admin') }
+
+/** Starts a lab that is attached to a member as an admin. */
+async function attachTo({ address }: Member) {
+  const lab = startProgram(process.execPath, [CLI, 'attach', address, '--no-open', '--port', '0'], ENV)
+  onTestFinished(async () => {
+    lab.child.kill('SIGKILL')
+    await lab.ended
+  })
+  await lab.prints(/The ring of/)
+  const [url] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+/)
+  const send = async (command: string, request: object) => {
+    const options = { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` }, body: JSON.stringify(request) }
+    const reply = await fetch(`${url}/api/lab/${command}`, options)
+    return { status: reply.status, text: await reply.text() }
+  }
+  return { url, send }
+}
 
 test('with saving turned on, an attached lab adds a node, and its resets keep the saved ring', async () => {
   const config = mkdtempSync(join(tmpdir(), 'torus-lab-attach-'))
@@ -52,19 +70,7 @@ test('an attached lab starts no node until a restarting ring serves', async () =
   const ring = await ProcessRing.start(3, true)
   const [a, b, c] = ring.members as [Member, Member, Member]
   await ring.write(a)
-  const env = { TORUS_LAB_TOKEN: TOKEN, TORUS_LAB_RING_TOKEN: mintToken(SECRET, 'admin') }
-  const lab = startProgram(process.execPath, [CLI, 'attach', a.address, '--no-open', '--port', '0'], env)
-  onTestFinished(async () => {
-    lab.child.kill('SIGKILL')
-    await lab.ended
-  })
-  await lab.prints(/The ring of/)
-  const [url] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+/)
-  const send = async (command: string, request: object): Promise<{ status: number; text: string }> => {
-    const options = { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` }, body: JSON.stringify(request) }
-    const reply = await fetch(`${url}/api/lab/${command}`, options)
-    return { status: reply.status, text: await reply.text() }
-  }
+  const { url, send } = await attachTo(a)
   const node = (JSON.parse((await send('node.add', {})).text) as { node: { id: string } }).node.id
   await expect.poll(async () => (await send('node.leave', { node })).status).toBe(200)
   await ring.settled()
@@ -72,7 +78,7 @@ test('an attached lab starts no node until a restarting ring serves', async () =
   await Promise.all(ring.members.map((member) => member.stop('SIGKILL')))
   for (const member of [a, b]) await member.start()
   const status = async (): Promise<string> => {
-    const command = startProgram(process.execPath, [CLI, 'status', '--at', url], env)
+    const command = startProgram(process.execPath, [CLI, 'status', '--at', url], ENV)
     await command.ended
     return command.output()
   }
@@ -101,16 +107,38 @@ test.skipIf(process.platform === 'win32')(
     for (const member of killed) member.signal('SIGSTOP')
     await Promise.all(killed.map((member) => member.stop('SIGKILL')))
     await expect.poll(() => survivor.log).toContain('not served until all data folders')
-    const env = { TORUS_LAB_TOKEN: TOKEN, TORUS_LAB_RING_TOKEN: mintToken(SECRET, 'admin') }
-    const lab = startProgram(process.execPath, [CLI, 'attach', survivor.address, '--no-open', '--port', '0'], env)
-    onTestFinished(async () => {
-      lab.child.kill('SIGKILL')
-      await lab.ended
-    })
-    await lab.prints(/The ring of/)
-    const [url] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+/)
-    const options = { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` }, body: '{}' }
-    const reply = await fetch(`${url}/api/lab/snapshot.export`, options)
-    expect(await reply.json()).toMatchObject({ warning: expect.stringContaining('a range waited for data folders') })
+    const { send } = await attachTo(survivor)
+    const { text } = await send('snapshot.export', {})
+    expect(JSON.parse(text)).toMatchObject({ warning: expect.stringContaining('a range waited for data folders') })
+  }
+)
+
+test.skipIf(process.platform === 'win32')(
+  'an attached lab ends the wait for the folders of crashed nodes',
+  async () => {
+    const ring = await ProcessRing.start(4, true)
+    const [a, b, c, d] = ring.members as [Member, Member, Member, Member]
+    await ring.write(a)
+    const { send } = await attachTo(a)
+    const { nodes } = await a.status()
+    const [idA, idB, idC, idD] = ring.members.map((one) => nodes.find(({ address }) => address === one.address)!.id)
+    const declare = async (node: string | undefined, confirm: boolean) =>
+      (await send('node.declareGone', { node, confirm })).text
+    await expect.poll(async () => (await send('node.crash', { node: idD })).status).toBe(200)
+    await ring.settled([a, b, c])
+    // No range waits yet, and the next crash may need this folder.
+    expect(await declare(idD, true)).toContain('node is crashed')
+
+    for (const member of [b, c]) member.signal('SIGSTOP')
+    await Promise.all([b, c].map((member) => member.stop('SIGKILL')))
+    await expect.poll(() => declare(idB, false)).toContain('Writes that only this folder holds will be lost')
+    expect(await declare(idA, true)).toContain('node is running')
+    expect((await a.status()).ok).toBe(false)
+    expect((await send('node.forget', { node: idD })).status).toBe(200)
+    for (const node of [idB, idC, idD])
+      await expect.poll(async () => (await send('node.declareGone', { node, confirm: true })).status).toBe(200)
+    await ring.settled([a])
+    expect(await ring.read(a)).toEqual(ring.written)
+    for (const { address } of [b, c, d]) expect(a.log).toMatch(new RegExp(`${address}.* gone`))
   }
 )

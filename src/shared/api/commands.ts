@@ -69,7 +69,7 @@ export const COMMAND_TABLE = {
   'node.hang': { summary: 'Makes a node stop answering', role: 'acts', slowMotion: 'starts', recorded: 'steps' },
   'node.resume': { summary: 'Lets a hung node answer again', role: 'acts', slowMotion: 'starts', recorded: 'steps' },
   'node.declareGone': {
-    summary: 'Declares a node that does not answer gone for good',
+    summary: 'Declares a silent node, or the awaited data folder of a stopped one, gone for good',
     role: 'acts',
     slowMotion: 'watched',
     recorded: 'steps',

@@ -22,7 +22,18 @@ export interface ProcessOps extends Pick<HostOps, Exclude<Passed, 'bulk' | 'reco
 const QUERIES = ['views', 'rpcs', 'keys', 'keyHistory', 'keyStretch', 'losses', 'records', 'measured', 'sync'] as const
 /** Key requests, and pings of another node. */
 const REQUESTS = ['request', 'bulk', 'cancel', 'skipKeys', 'ping'] as const
-const CONTROLS = ['hang', 'resume', 'clock', 'step', 'faults', 'decide', 'settings', 'declareGone', 'order'] as const
+const CONTROLS = [
+  'hang',
+  'resume',
+  'clock',
+  'step',
+  'faults',
+  'decide',
+  'settings',
+  'declareGone',
+  'giveUpFolder',
+  'order'
+] as const
 /** Commands that are passed straight to the node's host. */
 const PASSED = [...QUERIES, ...REQUESTS, ...CONTROLS, 'feed'] as const satisfies readonly HostOp[]
 type Passed = (typeof PASSED)[number]

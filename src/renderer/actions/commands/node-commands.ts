@@ -5,7 +5,17 @@ import { hasEnded } from '../../state/model/members'
 import { PAPERS_RING } from '../../state/text/listed-ring'
 import { copyStartLink } from '../links'
 import { copyRingLink, noRingLink } from '../ring-link'
-import { addNode, crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../lab'
+import {
+  addNode,
+  crashNode,
+  declareGone,
+  forgetNode,
+  hangNode,
+  isFolderAwaited,
+  leaveNode,
+  restartNode,
+  resumeNode
+} from '../lab'
 import { noReturn, resetLab, returnToParkedRing } from '../parked-ring'
 import { toggleFingersOnly } from '../new-ring'
 import { setPlacing } from '../../state/stage/place-mode'
@@ -185,7 +195,7 @@ export const NODE_COMMANDS: readonly Command[] = [
     keywords: 'dead evict',
     group: 'Nodes',
     run: withNode(declareGone),
-    blocked: onNode('hung')
+    blocked: (state) => onNode(isFolderAwaited(state.live, selectedNode(state)?.id ?? '') ? 'gone' : 'hung')(state)
   },
   {
     id: 'node.forget',

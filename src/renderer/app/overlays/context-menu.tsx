@@ -10,7 +10,7 @@ import { actionsOf } from '../../features/inspector/node-actions'
 import { isShortcutTarget, meets } from '../../actions/commands/command'
 import { ownerOfKey } from '../../state/model/ownership'
 import { sendRequest } from '../../state/queries/session'
-import { addNode, failureMessage } from '../../actions/lab'
+import { addNode, failureMessage, isFolderAwaited } from '../../actions/lab'
 import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { beginRequest, beginRequestFrom } from '../../actions/request'
 import { showRequest } from '../../actions/route-drawing'
@@ -70,6 +70,7 @@ function NodeItems({ id }: { id: Id }) {
   const node = useLab((lab) => lab.byId.get(id))
   const readOnly = useReadOnlyReason()
   const hasShortcuts = useWindow((state) => isShortcutTarget(state, id))
+  const isAwaited = useLab((lab) => isFolderAwaited(lab, id))
   const foreignNode = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
   if (node === undefined && foreignNode !== undefined) return <ForeignNodeItems foreignNode={foreignNode} />
   if (node === undefined) return <MenuTitle>This node is no longer on the list.</MenuTitle>
@@ -77,7 +78,7 @@ function NodeItems({ id }: { id: Id }) {
   return (
     <>
       <MenuTitle>{`${nodeLabel(id)} · ${node.address}`}</MenuTitle>
-      {actionsOf(node).map((action) => {
+      {actionsOf(node, isAwaited).map((action) => {
         const fits = meets(node, action.need)
         return (
           <MenuItem

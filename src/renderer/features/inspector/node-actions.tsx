@@ -3,8 +3,17 @@ import type { ReactNode } from 'react'
 import type { NodeView } from '../../../shared/model/types'
 import { isShortcutTarget, meets, type NodeNeed } from '../../actions/commands/command'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
-import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../../actions/lab'
-import { useReadOnlyReason, useWindow } from '../../state/window/lab'
+import {
+  crashNode,
+  declareGone,
+  forgetNode,
+  hangNode,
+  isFolderAwaited,
+  leaveNode,
+  restartNode,
+  resumeNode
+} from '../../actions/lab'
+import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { stateWord } from '../../state/text/node-status'
 import { isProgramNode } from '../../state/model/program-node'
 
@@ -42,6 +51,7 @@ const GONE: Action = {
   why: 'others serve its range, without the keys that only it holds',
   act: declareGone
 }
+const FOLDER_GONE: Action = { ...GONE, need: 'gone', why: 'ranges no longer wait for its data folder' }
 const LEAVE: Action = {
   verb: 'Leave',
   key: 'V',
@@ -69,21 +79,22 @@ const FORGET: Action = {
   act: forgetNode
 }
 
-/** The actions to offer for a node in its state. Those that do not apply at the moment are shown disabled. */
-export function actionsOf(node: NodeView): Action[] {
+/** The actions to offer for a node in its state. Those that do not apply at the moment are shown disabled. `isAwaited`: a range waits for its data folder. */
+export function actionsOf(node: NodeView, isAwaited: boolean): Action[] {
   if (isProgramNode(node))
     return meets(node, 'gone') ? [RESTART_PROGRAM, FORGET] : [CRASH, node.state === 'hung' ? RESUME : HANG]
-  if (meets(node, 'gone')) return [node.kept ? RESTART_SAVED : RESTART, FORGET]
+  if (meets(node, 'gone')) return [node.kept ? RESTART_SAVED : RESTART, ...(isAwaited ? [FOLDER_GONE] : []), FORGET]
   return node.state === 'hung' ? [CRASH, RESUME, GONE] : [CRASH, HANG, LEAVE]
 }
 
 /** The row of action buttons under the tabs. */
 export function NodeActions({ node, icons }: { node: NodeView; icons: boolean }) {
   const readOnly = useReadOnlyReason()
+  const isAwaited = useLab((lab) => isFolderAwaited(lab, node.id))
   const hasShortcuts = useWindow((state) => isShortcutTarget(state, node.id))
   return (
     <div className="node-actions" role="group" aria-label="Actions on this node">
-      {actionsOf(node).map((action) => {
+      {actionsOf(node, isAwaited).map((action) => {
         const fits = meets(node, action.need)
         const reason = readOnly ?? (fits ? null : `not while it is ${stateWord(node, undefined)}`)
         const key = hasShortcuts ? action.key : ''
