@@ -10,6 +10,7 @@ import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingClient } from '../../src/main/rpc/client/client'
 import { inArc, SPACE_160 } from '../../src/shared/ring/ids'
+import { followsHandOffRules } from './custom-node-contract'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/own-node')
@@ -42,6 +43,11 @@ function started({ command, args: first, cwd }: Program, args: string[]): Promis
       if (at !== null) found(at[1] as string)
     })
   })
+}
+
+/** Tells the node that was started last to leave, and resolves with its exit code. */
+function leave(): Promise<number | null> {
+  return new Promise((resolve) => child?.on('exit', resolve).kill('SIGTERM'))
 }
 
 function clientOf(address: string): RingClient {
@@ -160,9 +166,7 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
       // A lab node joins at a random position, and the ring stays intact.
       await ok(lab, 'node.add', {})
       await expect.poll(() => lab?.model.state().health, WAIT).toMatchObject({ level: 'ideal', live: 4 })
-      const left = new Promise((resolve) => child?.on('exit', resolve))
-      child?.kill('SIGTERM')
-      expect(await left).toBe(0)
+      expect(await leave()).toBe(0)
       await settled(lab, 4)
       for (let i = 1; i < KEYS; i++) expect((await ours.get(`key ${i}`)).found).toBe(true)
       expect((await ours.get(`own ${n}`)).found).toBe(true)
@@ -192,5 +196,10 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
       expect(JSON.parse(out), out).toMatchObject({ ok: true, flaws: [], node: { address } })
       expect(code).toBe(0)
     })
+
+    followsHandOffRules(async (contact) => ({
+      address: await started(program, ['127.0.0.1:0', contact, ...(language === 'TypeScript' ? [PROTO] : [])]),
+      leave
+    }))
   })
 }

@@ -29,6 +29,7 @@ import (
 
 const pause, callTime = 200 * time.Millisecond, time.Second
 const tries, listLength, maxHops = 25, 8, 64
+const leadMs = 2000 // How far a node's versions may be ahead of the clock.
 
 // The node's state. Hold the lock to read or change it, and release the lock while waiting.
 var (
@@ -39,11 +40,15 @@ var (
 	member     bool
 	start      []byte // This node serves (start, its id]; nil while it serves nothing.
 	replaced   int    // Rounds in a row in which the successor served this range too.
+	giver      []byte // It reports this node's range as its own until it has the reply to its last call.
+	floorMs    uint64 // No new version is older than this.
 	records    = map[string]*pb.StoredRecord{}
+	accepted   = map[string]bool{} // The hand-offs to this node, to recognize one that is repeated.
 
 	// The range being handed off. No node serves it until the recipient has answered.
 	handoff   *pb.GivenRange
 	recipient *pb.NodeRef
+	returned  = map[string]bool{} // The keys that arrived meanwhile. A recipient that leaves does not send them twice.
 
 	leaving, stop = signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	conns         = map[string]*grpc.ClientConn{}
@@ -69,6 +74,9 @@ func serves(id []byte) bool {
 	return start != nil && inArc(start, id, self.Id) && (handoff == nil || !inArc(handoff.Start, id, handoff.End))
 }
 
+// takeOver serves a range without its records. They may still arrive, and must not outrank later writes.
+func takeOver(from []byte) { start, floorMs = from, nowMs()+leadMs }
+
 // ---- records by key; one that is held never changes, but is replaced
 
 // visible is what a reader gets; nil when there is nothing.
@@ -87,6 +95,9 @@ func order(v *pb.Version) string {
 
 func keepNewer(list []*pb.StoredRecord) {
 	for _, one := range list {
+		if handoff != nil {
+			returned[one.Key] = true
+		}
 		if order(one.Version) > order(records[one.Key].GetVersion()) {
 			records[one.Key] = one
 		}
@@ -202,8 +213,14 @@ func round(contact string) {
 	}
 	next := stabilize()
 	isTheirs := next.ServedFrom != nil && between(next.ServedFrom, self.Id, next.Node.Id)
-	if replaced++; start == nil || !isTheirs {
+	if !isTheirs && bytes.Equal(giver, next.Node.Id) {
+		giver = nil
+	}
+	if replaced++; start == nil || !isTheirs || bytes.Equal(giver, next.Node.Id) {
 		replaced = 0
+	}
+	if handoff == nil {
+		clear(returned)
 	}
 	switch {
 	case handoff != nil: // Its recipient has not answered yet.
@@ -216,7 +233,7 @@ func round(contact string) {
 	case replaced > 1: // One reply proves nothing: it may predate the range.
 		start = nil // This node was replaced while it was away.
 	case start == nil && !isTheirs && (bytes.Equal(next.ServedFrom, self.Id) || bytes.Equal(next.Node.Id, self.Id)):
-		start = pred.Id // No other node serves it.
+		takeOver(pred.Id) // No other node serves it.
 	}
 	if handoff != nil {
 		give()
@@ -225,20 +242,47 @@ func round(contact string) {
 
 // give hands the range to its recipient, or learns that it stays here.
 func give() {
-	arc, from := within(handoff.Start, handoff.End), &pb.Party{Id: self.Id, Life: life}
+	given, from := handoff, &pb.Party{Id: self.Id, Life: life}
+	arc := within(given.Start, given.End)
 	err := attempt(func() {
 		for i := range arc { // One record per message stays within every size limit.
-			call(to(recipient).BringHome, &pb.BringHomeRequest{From: from, Records: arc[i : i+1], Range: handoff})
+			call(to(recipient).BringHome, &pb.BringHomeRequest{From: from, Records: arc[i : i+1], Range: given})
 		}
-		whole := &pb.GivenRange{Start: handoff.Start, End: handoff.End, Whole: true}
+		whole := &pb.GivenRange{Start: given.Start, End: given.End, Whole: true}
 		call(to(recipient).BringHome, &pb.BringHomeRequest{From: from, Range: whole})
-		for _, one := range arc {
-			delete(records, one.Key)
+		if handoff == nil {
+			return // The recipient has left meanwhile, and returned the range.
 		}
-		start, member = handoff.End, !bytes.Equal(handoff.End, self.Id) // A node that has handed off its whole range has left.
+		for _, one := range arc {
+			if !returned[one.Key] {
+				delete(records, one.Key)
+			}
+		}
+		start, member = given.End, !bytes.Equal(given.End, self.Id) // A node that has handed off its whole range has left.
 	})
 	if err == nil || status.Code(err) == codes.FailedPrecondition || isGone(recipient) {
 		handoff = nil
+	}
+}
+
+// receive handles the last call of a hand-off to this node.
+func receive(from *pb.Party, given *pb.GivenRange) {
+	if bytes.Equal(handoff.GetEnd(), from.GetId()) && bytes.Equal(given.End, from.GetId()) {
+		handoff = nil // The recipient is leaving. If each waited for the other's hand-off, neither would end.
+	}
+	demand(handoff == nil, codes.Unavailable, "a range is on its way from here: %s", self.Address)
+	if bytes.Equal(given.End, start) || start == nil && bytes.Equal(given.End, self.Id) {
+		start = given.Start
+	}
+	demand(serves(given.End), codes.FailedPrecondition, "range does not lie beside mine: %x", given.End)
+	// This node may have taken over only the end of the range. But if the call is a repeat, the start has moved on.
+	name := fmt.Sprintf("%s %x %x", from.GetLife(), given.Start, given.End)
+	if !accepted[name] && between(given.Start, start, given.End) {
+		start = given.Start
+	}
+	accepted[name] = true
+	if bytes.Equal(given.End, self.Id) {
+		giver = from.GetId()
 	}
 }
 
@@ -297,7 +341,7 @@ func answer(request any) any {
 		if nearer || !bytes.Equal(before.Id, r.Node.Id) && isGone(before) && pred == before {
 			pred = r.Node
 			if !nearer && bytes.Equal(start, before.Id) {
-				start = pred.Id // No other node serves the dead node's range.
+				takeOver(pred.Id) // No other node serves the dead node's range.
 			}
 		}
 		return &pb.NotifyResponse{}
@@ -349,7 +393,7 @@ func answer(request any) any {
 		}
 		v, existed := records[r.Key].GetVersion(), visible(r.Key) != nil
 		if r.Operation == "" || r.Operation != records[r.Key].GetOperation() { // Else it is a retry.
-			v = &pb.Version{WallMs: max(nowMs(), v.GetWallMs()), Counter: v.GetCounter() + 1, Writer: self.Id}
+			v = &pb.Version{WallMs: max(nowMs(), floorMs, v.GetWallMs()), Counter: v.GetCounter() + 1, Writer: self.Id}
 			one := &pb.StoredRecord{KeyId: r.KeyId, Key: r.Key, Value: r.Value, Version: v, Operation: r.Operation}
 			one.Deleted, one.ExpiresAtMs = r.Deleted, r.ExpiresAtMs
 			records[r.Key] = one
@@ -358,11 +402,7 @@ func answer(request any) any {
 	case *pb.BringHomeRequest:
 		keepNewer(r.Records)
 		if r.Range.GetWhole() {
-			demand(handoff == nil, codes.Unavailable, "a range is on its way from here: %s", self.Address)
-			if bytes.Equal(r.Range.End, start) || start == nil && bytes.Equal(r.Range.End, self.Id) {
-				start = r.Range.Start
-			}
-			demand(serves(r.Range.End), codes.FailedPrecondition, "range does not lie beside mine: %x", r.Range.End)
+			receive(r.From, r.Range)
 		}
 		return &pb.BringHomeResponse{}
 	}
@@ -388,6 +428,9 @@ func main() {
 	address, contact := listener.Addr().String(), args[1]
 	self = &pb.NodeRef{Id: idOf(address), Address: address}
 	pred, succ, member = self, []*pb.NodeRef{self}, contact == ""
+	if member {
+		start = self.Id
+	}
 	server := grpc.NewServer(grpc.UnaryInterceptor(guarded))
 	pb.RegisterRingServer(server, pb.UnimplementedRingServer{})
 	pb.RegisterStorageServer(server, pb.UnimplementedStorageServer{})

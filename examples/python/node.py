@@ -19,6 +19,7 @@ import own_node_pb2 as pb
 import own_node_pb2_grpc as rpc
 
 ROUND_S, CALL_S, TRIES, LIST_LENGTH, MAX_HOPS = 0.2, 1.0, 25, 8, 64
+LEAD_MS = 2000  # How far a node's versions may be ahead of the clock.
 Code = grpc.StatusCode
 order = attrgetter("version.wall_ms", "version.counter", "version.writer")
 
@@ -91,10 +92,14 @@ class Node:
         self.life = secrets.token_hex(16)
         self.is_member, self.is_leaving = not contact, False
         self.pred, self.succ = self.me, [self.me]
-        self.start = None  # This node serves (start, me]; None while it serves nothing.
+        self.start = None if contact else self.me.id  # This node serves (start, me]; None while it serves nothing.
         self.replaced = 0  # Rounds in a row in which the successor served this range too.
+        self.giver = None  # It reports this node's range as its own until it has the reply to its last call.
+        self.floor_ms = 0  # No new version is older than this.
         self.records = Records()
+        self.accepted = set()  # The hand-offs to this node, to recognize one that is repeated.
         self.handoff = self.recipient = None  # The range being handed off; unserved until the recipient answers.
+        self.returned = set()  # The keys that arrived meanwhile. A recipient that leaves does not send them twice.
 
     async def live(self, contact):
         """Joins, then maintains its pointers and range until it has left."""
@@ -139,7 +144,9 @@ class Node:
         """Hands off the part of the range that belongs to another node, and takes over a range that no node serves."""
         me, after = self.me.id, successor.served_from
         is_theirs = after and between(after, me, successor.node.id)
-        self.replaced = self.replaced + 1 if self.start and is_theirs else 0
+        if not is_theirs and self.giver == successor.node.id:
+            self.giver = None
+        self.replaced = self.replaced + 1 if self.start and is_theirs and self.giver != successor.node.id else 0
         if self.handoff:
             await self.give()
         elif self.start and between(self.start, self.pred.id, me):
@@ -151,20 +158,26 @@ class Node:
         elif self.replaced > 1:  # One reply proves nothing: it may predate the range.
             self.start = None  # This node was replaced while it was away.
         elif self.start is None and not is_theirs and me in (after, successor.node.id):
-            self.start = self.pred.id
+            self.take_over(self.pred.id)
+
+    def take_over(self, start):
+        """Serves a range without its records. They may still arrive, and must not outrank later writes."""
+        self.start, self.floor_ms = start, int(time.time() * 1000) + LEAD_MS
 
     async def give(self, recipient=None, end=None):
         """Hands a range to another node, or learns that it stays here. Without arguments, resumes the hand-off."""
         if recipient:
-            self.recipient, self.handoff = recipient, {"start": self.start, "end": end}
+            self.recipient, self.handoff, self.returned = recipient, {"start": self.start, "end": end}, set()
         sender, arc = {"from": pb.Party(id=self.me.id, life=self.life)}, self.handoff
         records = [record for record in self.records.values() if in_arc(arc["start"], record.key_id, arc["end"])]
         try:
             for record in records:  # One record per message stays within every size limit.
                 await call(self.recipient, "BringHome", **sender, records=[record], range=arc)
             await call(self.recipient, "BringHome", **sender, range={**arc, "whole": True})
-            for record in records:
-                del self.records[record.key]
+            if not self.handoff:
+                return  # The recipient has left meanwhile, and returned the range.
+            for key in {record.key for record in records} - self.returned:
+                del self.records[key]
             self.handoff, self.start = None, arc["end"]
             self.is_member = self.start != self.me.id  # A node that has handed off its whole range has left.
         except grpc.RpcError as error:
@@ -194,7 +207,7 @@ class Node:
         if is_nearer or node.id != before.id and await place_of(before) is False and self.pred is before:
             self.pred = node
             if not is_nearer and self.start == before.id:
-                self.start = node.id  # No other node serves the dead node's range.
+                self.take_over(node.id)  # No other node serves the dead node's range.
 
     async def Route(self, request):
         me, id_ = self.me, request.id
@@ -252,7 +265,7 @@ class Node:
         held, existed = self.records.get(request.key), self.records.visible(request.key) is not None
         if held and request.operation and held.operation == request.operation:
             return {"written": {"version": held.version, "existed": existed}}  # A retry.
-        version = pb.Version(wall_ms=int(time.time() * 1000), writer=self.me.id)
+        version = pb.Version(wall_ms=max(int(time.time() * 1000), self.floor_ms), writer=self.me.id)
         if held and held.version.wall_ms >= version.wall_ms:
             version.wall_ms, version.counter = held.version.wall_ms, held.version.counter + 1
         fields = {field.name: value for field, value in request.ListFields()}
@@ -261,12 +274,26 @@ class Node:
 
     async def BringHome(self, request):
         self.records.keep_newer(request.records)
+        if self.handoff:
+            self.returned.update(record.key for record in request.records)
         if request.range.whole:
-            demand(self.handoff is None, f"a range is on its way from here: {self.me.address}", Code.UNAVAILABLE)
-            arc = request.range
-            if arc.end == (self.start or self.me.id):
-                self.start = arc.start
-            demand(self.serves(arc.end), f"range does not lie beside mine: {arc.end.hex()}", Code.FAILED_PRECONDITION)
+            self.receive(getattr(request, "from"), request.range)
+
+    def receive(self, sender, arc):
+        """Handles the last call of a hand-off to this node."""
+        if self.handoff and self.handoff["end"] == sender.id == arc.end:
+            self.handoff = None  # The recipient is leaving. If each waited for the other's hand-off, neither would end.
+        demand(self.handoff is None, f"a range is on its way from here: {self.me.address}", Code.UNAVAILABLE)
+        if arc.end == (self.start or self.me.id):
+            self.start = arc.start
+        demand(self.serves(arc.end), f"range does not lie beside mine: {arc.end.hex()}", Code.FAILED_PRECONDITION)
+        # This node may have taken over only the end of the range. But if the call is a repeat, the start has moved on.
+        name = (sender.life, arc.start, arc.end)
+        if name not in self.accepted and between(arc.start, self.start, arc.end):
+            self.start = arc.start
+        self.accepted.add(name)
+        if arc.end == self.me.id:
+            self.giver = sender.id
 
 
 async def answer(node, method, request, context):
