@@ -10,22 +10,22 @@ test('the final read of a key is checked against all acknowledged writes', () =>
   const newer = { kind: 'write', value: '2', startMs: 2, endMs: 3 } as const
   const deleted = { kind: 'write', value: null, startMs: 4, endMs: 5 } as const
   const last = (value: string | null) => ({ kind: 'read', value, startMs: 8, endMs: 9 }) as const
-  const end = (...history: Parameters<typeof judgeKey>[1]): string => judgeKey('k', history, true).end
+  const end = (...history: Parameters<typeof judgeKey>[1]): string => judgeKey('k', history, null).end
   expect(end(written, last('1'))).toBe('right')
   expect(end(written, last(null))).toBe('missing')
   expect(end(written, newer, last('1'))).toBe('stale')
   expect(end(written, deleted, last('1'))).toBe('resurrected')
-  expect(judgeKey('k', [written], false)).toMatchObject({ end: 'unanswered', linearizable: true })
+  expect(judgeKey('k', [written], 'timeout')).toMatchObject({ end: 'unanswered', linearizable: true })
   const loss = { kind: 'loss', value: null, startMs: 6, endMs: 7 } as const
   expect(end(written, newer, loss, last(null))).toBe('right')
-  expect(judgeKey('k', [written, newer, last('1')], true)).toMatchObject({
+  expect(judgeKey('k', [written, newer, last('1')], null)).toMatchObject({
     staleReads: 1,
     linearizable: false,
     detail: 'k: write 1 was read at 8 ms, expected write 2'
   })
 })
 
-test('the summary has the counts, and a ring that does not settle has failed', () => {
+test('the summary has the counts, and a late ring or an unanswered key fails the run', () => {
   const history = [{ kind: 'write', value: '1', startMs: 0, endMs: 1 } as const]
   const clients = {
     keys: new Map([['k', { history, failingSinceMs: null, awayMs: 0 }]]),
@@ -49,8 +49,9 @@ test('the summary has the counts, and a ring that does not settle has failed', (
   const outcome = {
     clients,
     churn: { counts, errors: [], excused: 0 },
-    keys: [judgeKey('k', [...history, { kind: 'read', value: '1', startMs: 2, endMs: 3 }], true)],
+    keys: [judgeKey('k', [...history, { kind: 'read', value: '1', startMs: 2, endMs: 3 }], null)],
     rest: { tookMs: 1500, missing: null },
+    lateRest: null,
     exceptions: [],
     verdicts: { calls: 20_000, wrong: 1, excused: 4 },
     losses: new Map()
@@ -68,6 +69,17 @@ test('the summary has the counts, and a ring that does not settle has failed', (
   const restless = report({ ...outcome, rest: { tookMs: 60_000, missing: '1 nodes behind' } })
   expect(restless.failed).toBe(true)
   expect(restless.lines.at(-2)).toBe('not at rest 60.0 s after the last fault: 1 nodes behind')
+  const late = { rest: { tookMs: 60_000, missing: '1 node behind' }, lateRest: { tookMs: 90_000, missing: null } }
+  expect(report({ ...outcome, ...late }).failed).toBe(true)
+  expect(report({ ...outcome, ...late }).lines.at(-2)).toBe(
+    'before the final reads: at rest 90.0 s after the last fault'
+  )
+  const silent = report({ ...outcome, keys: [judgeKey('k', history, 'no answer within 5000 ms')] })
+  expect([silent.failed, silent.lines[0], silent.lines.at(-1)]).toEqual([
+    true,
+    'k: unanswered: no answer within 5000 ms',
+    '1 acknowledged, 0 lost, 1 unanswered, 0 stale, 0 non-linearizable, 0.0 s unavailable'
+  ])
 })
 
 test('options are read, and a bad one is named', () => {

@@ -27,12 +27,13 @@ lab. The others go directly to the nodes and are retried with the same operation
 id when the reply is lost, which happens to one in five.
 The summary reports: live nodes suspected dead; whether the ring settled within
 a minute of the last fault; acknowledged writes; keys that lost their newest
-acknowledged write; stale reads; keys whose history is not linearizable; and how
-long a key was unavailable. A kill is skipped if it could take a majority of a
-key's holders. With one copy, the keys of a killed node are counted separately
-and are not a failure.
-Exit codes: 0 nothing lost, all histories linearizable, no unexpected exception
-and the ring settled, 1 otherwise, 2 bad option.`
+acknowledged write; keys whose final read went unanswered; stale reads; keys whose
+history is not linearizable; and how long a key was unavailable. The final reads
+wait up to 15 minutes more for a ring that has not settled. A kill is skipped if
+it could take a majority of a key's holders. With one copy, the keys of a killed
+node are counted separately and are not a failure.
+Exit codes: 0 nothing lost or unanswered, all histories linearizable, no
+unexpected exception and the ring settled in time, 1 otherwise, 2 bad option.`
 
 export interface TortureOptions {
   readonly minutes: number

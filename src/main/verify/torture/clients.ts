@@ -82,15 +82,15 @@ export class Clients {
     return nodes.length === 0 ? {} : { from: this.#random.pick(nodes).id }
   }
 
-  /** Reads a key; undefined if the read failed. */
-  async read(key: string): Promise<Value | undefined> {
+  /** Reads a key into its history. Resolves to the error's message, or to null if the read was answered. */
+  async read(key: string): Promise<string | null> {
     const startMs = performance.now()
     const reply = await labClient(this.#lab).call('key.get', { ...this.#from(), key })
     this.#ended(key, startMs, reply.ok)
-    if (!reply.ok) return undefined
+    if (!reply.ok) return reply.error.message
     const value = reply.value.value?.data ?? null
     this.#history.begin(key, startMs)('read', value, performance.now())
-    return value
+    return null
   }
 
   /** Half of the writes go through a node, which retries by itself; the client retries the other half. */

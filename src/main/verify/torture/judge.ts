@@ -13,10 +13,12 @@ export interface KeyVerdict {
   readonly undecided: boolean
   /** A description of the first violation, or null. */
   readonly detail: string | null
+  /** Why the final read failed; null if it was answered. */
+  readonly lastError: string | null
 }
 
-/** The history ends with the final read on the quiet ring, if that read was `answered`. */
-export function judgeKey(key: string, history: readonly Operation[], answered: boolean): KeyVerdict {
+/** The history ends with the final read on the quiet ring, unless that read failed with `lastError`. */
+export function judgeKey(key: string, history: readonly Operation[], lastError: string | null): KeyVerdict {
   const { violations, undecided } = judge(history)
   const last = history.at(-1)
   const end = violations.find((one) => one.operation === last)
@@ -26,7 +28,8 @@ export function judgeKey(key: string, history: readonly Operation[], answered: b
     first === undefined ? '' : first.allowed === 'any' ? 'any write' : first.allowed.map(shown).join(' or ')
   return {
     key,
-    end: answered ? (end === undefined ? 'right' : howWrong(end.operation.value, end.allowed)) : 'unanswered',
+    end: lastError !== null ? 'unanswered' : end === undefined ? 'right' : howWrong(end.operation.value, end.allowed),
+    lastError,
     staleReads: stale.length,
     linearizable: violations.length === 0 && !undecided,
     undecided,
