@@ -16,13 +16,13 @@ const PADDING = Array.from({ length: 4 }, () => frame(FRAME.unknown, 0, 0, Buffe
 const CALLS = 12
 /** One method that grpc-js serves, and one that bypasses it. Neither changes the ring. */
 const REQUESTS = [
-  [METHODS.ping.path, Buffer.alloc(0)],
-  [METHODS.get.path, encode(SPACE_160, METHODS.get.request, { key: 'goaway', consistency: 'one' })]
-] as const
+  { path: METHODS.ping.path, request: Buffer.alloc(0) },
+  { path: METHODS.get.path, request: encode(SPACE_160, METHODS.get.request, { key: 'goaway', consistency: 'one' }) }
+]
 
 /** Sends calls and a GOAWAY with `code` to a node without TLS. Resolves when the connection has closed. */
 export function goAwayAmidCalls(port: number, code: number): Promise<void> {
-  const calls = Array.from({ length: CALLS }, (_, i) => call(2 * i + 1, ...REQUESTS[i % REQUESTS.length]!))
+  const calls = Array.from({ length: CALLS }, (_, i) => call(2 * i + 1, REQUESTS[i % REQUESTS.length]!))
   const reason = Buffer.alloc(8)
   reason.writeUInt32BE(code, 4)
   const frames = calls.toSpliced(CALLS / 2, 0, ...PADDING).concat(frame(FRAME.goaway, 0, 0, reason))
@@ -34,7 +34,7 @@ export function goAwayAmidCalls(port: number, code: number): Promise<void> {
   })
 }
 
-function call(stream: number, path: string, request: Buffer): Buffer {
+function call(stream: number, { path, request }: { path: string; request: Buffer }): Buffer {
   const headers = {
     ':method': 'POST',
     ':scheme': 'http',
