@@ -21,6 +21,7 @@ const SOURCES = [
   'proto',
   'resources',
   'electron.vite.config.ts',
+  'scripts/lib/browsers.mjs',
   'tsconfig.json',
   'package-lock.json',
   ...EDITOR_SOURCES

@@ -5,6 +5,7 @@ import { isBuiltin } from 'node:module'
 import { relative } from 'node:path'
 import react from '@vitejs/plugin-react'
 import { build } from 'vite'
+import { BROWSERS } from './browsers.mjs'
 import { ROOT, inRoot } from './project.mjs'
 import { pyodideLicense, pythonFiles } from './pyodide.mjs'
 
@@ -96,7 +97,7 @@ export async function bundle(entry, define = {}, preferred = []) {
     resolve: { extensions: [...preferred, '.web.ts', '.ts', '.tsx', '.mjs', '.js', '.json'] },
     build: {
       write: false,
-      target: ['chrome119', 'firefox128', 'safari17.4'],
+      target: BROWSERS,
       license: { fileName: LICENSES },
       assetsInlineLimit: () => true,
       cssCodeSplit: false,
