@@ -19,7 +19,7 @@ import { idText } from '../../../shared/model/id-spec'
 const KEY = { '<KEY>': 'the key' }
 const KEY_OPTIONS = {
   ...TARGET_OPTIONS,
-  consistency: valued('LEVEL', 'how many copies to wait for (docs/internals/replication.md)', {
+  consistency: valued('LEVEL', 'how many copies to wait for (docs/run/guarantees.md)', {
     choices: CONSISTENCIES
   })
 }
