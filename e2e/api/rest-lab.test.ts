@@ -4,6 +4,8 @@ import { connect } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
+import { LabTarget } from '../../src/main/cli/target/lab-target'
+import { errorBody } from '../../src/main/gateway/rest/schemas'
 import { httpRequest, BEARER, type RestOfLab, restOf, TOKEN } from './rest-harness'
 
 let lab: FakeLab
@@ -54,6 +56,18 @@ describe('commands', () => {
     expect(answer.json).toEqual({ code, message: expect.stringContaining(message), details })
     expect(answer.status).toBe(status)
     if (status === 400 || status === 428 || status === 429) expect(lab.requests).toEqual([])
+  })
+
+  it('send the reason code of a failure, as the key routes do', async () => {
+    const error = { code: 'unavailable', message: 'reworded', reasonCode: 'restarting' } as const
+    vi.spyOn(lab, 'handle').mockResolvedValue({ ok: false, error })
+    const answers = [await run('key.get', '{"key":"a"}'), await httpRequest(api.port, 'GET', '/api/keys/a')]
+    for (const { status, json } of answers) {
+      expect(status).toBe(503)
+      expect(errorBody.parse(json).details).toMatchObject([{ metadata: { reasonCode: 'restarting' } }])
+    }
+    const target = new LabTarget(`http://127.0.0.1:${api.port}`, TOKEN)
+    await expect(target.get('a')).rejects.toMatchObject(error)
   })
 
   it.each([

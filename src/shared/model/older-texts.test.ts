@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { warningCodesOf } from '../formats/snapshot'
-import { reportedProblem } from '../wording/node-problems'
 import type { Recorded } from './events'
 import { decodeOlderTexts } from './older-texts'
 import type { NodeView, TaskView } from './types'
@@ -14,7 +13,7 @@ test.each([
   ['token expired: 2027-01-01T00:00:00.000Z (attach again with a new token)', 'token-expired'],
   ['host ended: out of memory', 'host-ended'],
   ['port in use: 7001', undefined]
-])('a node of 0.9.0 that says %j gets the reason code %s', (reason, reasonCode) => {
+])('a node in a recording of 0.9.0 that says %j gets the reason code %s', (reason, reasonCode) => {
   const node = { reason } as NodeView
   decodeOlderTexts({ nodes: [node] })
   expect(node).toEqual({ reason, reasonCode })
@@ -35,12 +34,6 @@ test('a drop in an older recording is known by its text', () => {
   decodeOlderTexts({ events })
   expect(events.map(isDrop)).toEqual([true, false, false])
   expect(events[0]).toMatchObject({ method: 'notify' })
-})
-
-test('the text of a ping is decoded only if the node sent no code', () => {
-  const unserved = 'ring is restarting: it serves nothing'
-  expect(reportedProblem({ unserved })).toEqual({ reason: unserved, reasonCode: 'restarting' })
-  expect(reportedProblem({ unserved, unservedCode: 'range-wait' })?.reasonCode).toBe('range-wait')
 })
 
 test.each([

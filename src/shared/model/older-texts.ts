@@ -1,5 +1,5 @@
 /**
- * Decodes the texts of 0.9.0 and earlier, whose files and nodes have no reason codes. Those releases no longer change, so
+ * Decodes the texts of 0.9.0 and earlier, whose recordings have no reason codes. Those releases no longer change, so
  * these patterns must not follow a change of today's wording.
  */
 import type { Recorded } from './events'
@@ -21,8 +21,7 @@ const PATTERNS: readonly (readonly [RegExp, ReasonCode])[] = [
 ]
 
 /** The reason code for an error or a problem of an older release. */
-export const olderReasonCode = (text: string): ReasonCode | undefined =>
-  PATTERNS.find(([pattern]) => pattern.test(text))?.[1]
+const olderReasonCode = (text: string): ReasonCode | undefined => PATTERNS.find(([pattern]) => pattern.test(text))?.[1]
 
 interface Changes {
   readonly nodes?: readonly NodeView[]

@@ -1,5 +1,4 @@
 /** The wording of the problems for which a live node fails requests. Each text is a headline, a colon and details. */
-import { olderReasonCode } from '../model/older-texts'
 import { isDiskProblem, isWaiting, nodeReasonCode, type Problem, reasonCodeOf } from '../model/reasons'
 
 /** A problem without its details, which may name a path. */
@@ -14,9 +13,7 @@ interface Reported {
 /** The problem in a node's reply to a ping, if it has one. */
 export function reportedProblem({ unserved, unservedCode }: Reported): Problem | undefined {
   if (unserved === undefined) return undefined
-  const coded = reasonCodeOf({
-    reasonCode: unservedCode === undefined ? olderReasonCode(unserved) : nodeReasonCode(unservedCode)
-  })
+  const coded = reasonCodeOf({ reasonCode: nodeReasonCode(unservedCode) })
   const hasHeadline = isDiskProblem(coded) || isWaiting(coded)
   return { reason: hasHeadline ? unserved : `not all ranges are served: ${unserved}`, ...coded }
 }

@@ -15,7 +15,6 @@ import { mintToken } from '../../rpc/security/ring-token'
 import { apiSettings } from '../../startup/api-options'
 import { cliRing } from './test-ring'
 import { printed, type Ran, ran } from './testing'
-import { refused } from '../../../shared/api/connection'
 
 const KEYS = 60
 const NODES = ['0', '3', '6', '9', 'c'].map((digit) => digit.repeat(40))
@@ -145,16 +144,6 @@ test('an export with lost keys keeps an earlier file that is not a snapshot', as
   writeFileSync(file, '{"format": "torus-lab-snap')
   await ran('snapshot', 'export', file)
   expect(readFileSync(`${file}.old`, 'utf8')).toBe('{"format": "torus-lab-snap')
-})
-
-test.each([[[]], [['--record']]])('an export %j works with a lab of 0.9.0, which knows no receipts', async (flags) => {
-  const lab = await filledLab(undefined)
-  const handle = lab.handle.bind(lab)
-  vi.spyOn(lab, 'handle').mockImplementation(async (command, request, caller) =>
-    'receipt' in request ? refused('invalid', 'Unrecognized key: "receipt"') : handle(command, request, caller)
-  )
-  expect(await exported(...flags)).toEqual({ code: 0, out: `written: ${file}\n`, err: '' })
-  expect((await ran('snapshot', 'check', file)).out).toContain(`${KEYS} keys`)
 })
 
 test('repeated exports with another warning keep every earlier file', async () => {

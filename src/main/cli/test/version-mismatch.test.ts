@@ -25,8 +25,8 @@ afterEach(async () => {
 const mismatch = (old: NodeRef, own: NodeRef): string =>
   `nodes of two releases: ${old.address} has protocol version "0.2.0", ${own.address} has "0.11.0": stop all nodes of the ring, and start them with one release`
 
-/** Identifies itself and answers a hello with the old version. */
-async function releasedNode(): Promise<NodeRef> {
+/** Identifies itself and answers a hello with the old version, or with `refusal`, which has no reason code. */
+async function releasedNode(refusal?: string): Promise<NodeRef> {
   const server = new Server()
   server.addService(rawService('Ring'), {
     Ping: (_: ServerUnaryCall<Buffer, Buffer>, reply: sendUnaryData<Buffer>) =>
@@ -37,6 +37,8 @@ async function releasedNode(): Promise<NodeRef> {
       stream.once('data', (message: Buffer) =>
         new FrameReader(WIDTH).each(message, ({ hello }) => {
           if (hello === null) return
+          if (refusal !== undefined)
+            return void stream.emit('error', { code: status.FAILED_PRECONDITION, details: refusal })
           frames.hello(self, hello.node.id, { release: OLD_VERSION })
           stream.write(frames.take())
         })
@@ -71,6 +73,16 @@ test('a node treats one in its ring as dead, and prints why', async () => {
   const call = node.links.call(old, 'neighbours', {}, 20_000)
   await expect(call).rejects.toMatchObject({ code: 'off-ring', message: mismatch(old, node.ref) })
   expect(messages).toEqual([mismatch(old, node.ref)])
+})
+
+test('the refusal of a node of 0.9.0 is recognized by its text', async () => {
+  const old = await releasedNode('nodes of two releases: a has protocol version "0.11.0", b has "0.8.0"')
+  const node = await testNode(
+    NEW,
+    pingHandler(() => node.ref)
+  )
+  closing.push(() => node.close())
+  await expect(node.links.call(old, 'neighbours', {}, 20_000)).rejects.toMatchObject({ reasonCode: 'other-release' })
 })
 
 test('one that joins is refused with a message that its program prints, and the node prints it too', async () => {

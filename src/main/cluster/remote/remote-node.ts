@@ -15,7 +15,6 @@ import { readShifted, shiftCalls, writeShifted } from './time-shift'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../../host/time/real-timer'
 import { REASON_CODES } from '../../../shared/model/reasons'
-import { decodeOlderTexts } from '../../../shared/model/older-texts'
 
 /** The bounds of the reconnection backoff. */
 const FIRST_PAUSE_MS = 50
@@ -213,7 +212,6 @@ export class RemoteNode {
     const batch = readShifted(changes, this.#shiftMs) as HostBatch | ReplicaChangesPiece
     if ('copyPiece' in batch) return void this.#pieces.push(Buffer.from(batch.copyPiece, 'base64'))
     if (this.#pieces.length > 0) batch.copyNews = Buffer.concat(this.#pieces.splice(0))
-    decodeOlderTexts({ nodes: batch.nodes })
     batch.copyShiftMs = this.#shiftMs
     if (calls.length > 0) batch.calls = shiftCalls(columnsFromBytes(calls), this.#shiftMs)
     this.#options.batch(batch, missed)

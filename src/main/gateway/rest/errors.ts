@@ -1,5 +1,6 @@
 /** REST errors in Torus's format: `{code, message, details}`, where `code` is the gRPC status. */
 import type { Failure, FailureCode } from '../../../shared/api/contract'
+import type { ReasonCode } from '../../../shared/model/reasons'
 
 /** The gRPC status codes that the API uses. */
 export const GRPC = {
@@ -17,11 +18,12 @@ export const GRPC = {
   unauthenticated: 16
 } as const
 
-/** A google.rpc.ErrorInfo detail that carries the lab's failure code. */
+/** A google.rpc.ErrorInfo detail that carries the lab's failure code, and its reason code if it has one. */
 export interface ErrorInfo {
   '@type': 'type.googleapis.com/google.rpc.ErrorInfo'
   reason: string
   domain: 'torus-lab'
+  metadata?: { reasonCode: ReasonCode }
 }
 
 export interface ErrorBody {
@@ -37,7 +39,7 @@ export class RestError extends Error {
   readonly status: number
   /** gRPC status number. */
   readonly code: number
-  readonly reason: FailureCode | null
+  readonly details: ErrorInfo[]
   /** Extra response headers. */
   readonly headers: Record<string, string>
 
@@ -45,18 +47,18 @@ export class RestError extends Error {
     status: number,
     code: number,
     message: string,
-    { reason = null, headers = {} }: { reason?: FailureCode | null; headers?: Record<string, string> } = {}
+    { details = [], headers = {} }: { details?: ErrorInfo[]; headers?: Record<string, string> } = {}
   ) {
     super(message)
     this.status = status
     this.code = code
-    this.reason = reason
+    this.details = details
     this.headers = headers
   }
 
   get body(): ErrorBody {
-    const { code, message, reason } = this
-    return { code, message, details: reason === null ? [] : [infoOf(reason)] }
+    const { code, message, details } = this
+    return { code, message, details }
   }
 }
 
@@ -88,19 +90,27 @@ const STATUSES: Record<FailureCode, readonly [status: number, code: number]> = {
 }
 
 /** The error for a failed lab command, with the contract's code in the details. */
-export function commandError({ code, message }: Failure): RestError {
-  const [status, grpc] = STATUSES[code]
-  return new RestError(status, grpc, message, { reason: code })
+export function commandError(failure: Failure): RestError {
+  const [status, grpc] = STATUSES[failure.code]
+  return new RestError(status, grpc, failure.message, { details: [infoOf(failure)] })
 }
 
-/** The error for a failed key request. Like Torus, it reports a ring that cannot answer now as unavailable. */
-export function keyError({ code, message }: Failure): RestError {
-  if (code === 'conflict' || code === 'timeout' || code === 'cancelled') return down(message)
-  const [status, grpc] = STATUSES[code]
-  return new RestError(status, grpc, message)
+/**
+ * The error for a failed key request. Like Torus, it reports a ring that cannot answer now as unavailable. Torus sends no
+ * details, so only a reason code adds one.
+ */
+export function keyError(failure: Failure): RestError {
+  const { code, message, reasonCode } = failure
+  const isDown = code === 'conflict' || code === 'timeout' || code === 'cancelled'
+  const [status, grpc] = STATUSES[isDown ? 'unavailable' : code]
+  return new RestError(status, grpc, message, { details: reasonCode === undefined ? [] : [infoOf(failure)] })
 }
 
-function infoOf(reason: FailureCode): ErrorInfo {
-  const upper = reason.toUpperCase().replaceAll('-', '_')
-  return { '@type': 'type.googleapis.com/google.rpc.ErrorInfo', reason: upper, domain: 'torus-lab' }
+function infoOf({ code, reasonCode }: Failure): ErrorInfo {
+  return {
+    '@type': 'type.googleapis.com/google.rpc.ErrorInfo',
+    reason: code.toUpperCase().replaceAll('-', '_'),
+    domain: 'torus-lab',
+    ...(reasonCode !== undefined && { metadata: { reasonCode } })
+  }
 }

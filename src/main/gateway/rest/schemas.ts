@@ -1,5 +1,6 @@
 /** Schemas of Torus's routes. Requests are validated against them; responses only feed the OpenAPI document. */
 import { z } from 'zod'
+import { REASON_CODES } from '../../../shared/model/reasons'
 import { CONSISTENCIES } from '../../../shared/ring/consistency'
 
 /** An id or a value: standard base64 with padding; ids without leading zero bytes. */
@@ -47,7 +48,8 @@ export const errorBody = z.strictObject({
     z.strictObject({
       '@type': z.literal('type.googleapis.com/google.rpc.ErrorInfo'),
       reason: z.string(),
-      domain: z.literal('torus-lab')
+      domain: z.literal('torus-lab'),
+      metadata: z.strictObject({ reasonCode: z.enum(REASON_CODES) }).optional()
     })
   )
 })

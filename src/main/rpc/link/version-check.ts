@@ -13,7 +13,6 @@ export class VersionMismatch extends ChordError {
 
   constructor(self: NodeRef, { node, release }: Hello, isDialled: boolean) {
     const versions = `${node.address} has protocol version "${release}", ${self.address} has "${PROTOCOL_VERSION}"`
-    // Nodes of 0.9.0 and earlier recognize this error by its first words.
     const message = `nodes of two releases: ${versions}: stop all nodes of the ring, and start them with one release`
     // The dialler treats the peer as off the ring. The listener refuses the link.
     super(isDialled ? 'off-ring' : 'refused', message, { reasonCode: 'other-release' })

@@ -46,7 +46,7 @@ const FOREIGN: Partial<Record<Status, ChordErrorCode>> = {
   [status.UNAUTHENTICATED]: 'refused'
 }
 
-const CODE_OF = new Map<number, ChordErrorCode>(
+const CODE_OF = new Map<number | undefined, ChordErrorCode>(
   Object.entries(FOREIGN).map(([code, chord]) => [Number(code), chord] as const)
 )
 for (const [chord, code] of Object.entries(STATUS_OF)) CODE_OF.set(code, chord as ChordErrorCode)
@@ -54,6 +54,11 @@ for (const [chord, code] of Object.entries(STATUS_OF)) CODE_OF.set(code, chord a
 /** The gRPC status for a ChordError code. */
 export function statusOf(code: ChordErrorCode): Status {
   return STATUS_OF[code]
+}
+
+/** The ChordError code for a gRPC status. */
+export function errorCodeOf(code: number | undefined): ChordErrorCode {
+  return CODE_OF.get(code) ?? 'internal'
 }
 
 /** The gRPC client's own errors when there is no reply. Their timestamps and internal notes do not help a user. */
@@ -94,13 +99,20 @@ export function connectionFailure(details: string): ReasonCode {
   return readable.includes('certificate') ? 'certificate' : 'no-connection'
 }
 
+/**
+ * Whether a node of 0.9.0 or earlier, which sends no reason codes, has refused a link for its version. Otherwise it would
+ * count as dead, and `gone` would give up the folder of a node that still runs.
+ */
+export const isOtherRelease = (code: number, details: string): boolean =>
+  code === status.FAILED_PRECONDITION && details.startsWith('nodes of two releases: ')
+
 /** Converts a gRPC status to a ChordError. */
 export function errorOf(code: number, details: string, reasonCode?: ReasonCode): ChordError {
   const message = readableDetails(details)
   if (code === status.RESOURCE_EXHAUSTED && TOO_LARGE.test(details))
     return new ChordError('invalid', message, { reasonCode: 'too-large' })
   if (code === status.UNIMPLEMENTED) return new ChordError('invalid', message, { reasonCode: 'unimplemented' })
-  return new ChordError(CODE_OF.get(code) ?? 'internal', message, { reasonCode })
+  return new ChordError(errorCodeOf(code), message, { reasonCode })
 }
 
 /** How a node ends a call or a link that has failed. */
