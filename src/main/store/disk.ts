@@ -3,6 +3,7 @@
  * has to fix (in use, full, wrong version, damaged, not a data folder) are reported before anything is changed.
  */
 import { closeSync, constants, existsSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { makePrivateFolders } from '../util/make-folders'
@@ -47,6 +48,13 @@ export interface DiskIdentity {
   readonly of: string
 }
 
+export interface DiskOptions {
+  /** Called with a message when damaged bytes were repaired. */
+  onError?: ((text: string) => void) | undefined
+  /** Whether each write also flushes the drive's cache. On macOS, LevelDB leaves a synced write in that cache. */
+  flushesDrive?: boolean | undefined
+}
+
 type Level = ClassicLevel<string, Uint8Array>
 
 /**
@@ -57,7 +65,7 @@ export async function openDisk(
   folder: string,
   kind: string,
   of: string | undefined,
-  onError?: (text: string) => void
+  { onError, flushesDrive = false }: DiskOptions = {}
 ): Promise<{ disk: Disk; identity: DiskIdentity | null; hasLostWrites: boolean }> {
   const content = checkFolder(folder)
   const repaired = await repairFiles(folder, 'all').catch((cause: unknown) => {
@@ -75,7 +83,7 @@ export async function openDisk(
       throw new DiskError('foreign', `data folder belongs to ${identity.of}, not to ${of}: ${folder}`)
     const [inside, beside] = [sumIn(await level.get(SUM)), readSumFile(folder)]
     const hasLostWrites = beside.number > inside.number
-    const disk = new LevelDisk(level, folder, hasLostWrites ? beside : inside)
+    const disk = new LevelDisk(level, folder, hasLostWrites ? beside : inside, flushesDrive)
     if (identity === null && of !== undefined) await disk.write([claimFor(kind, of)])
     return { disk, identity, hasLostWrites }
   } catch (cause) {
@@ -98,6 +106,7 @@ export function claimFor(kind: string, of: string): DiskWrite {
 class LevelDisk implements Disk {
   readonly #level: Level
   readonly #folder: string
+  readonly #flushesDrive: boolean
   #last: Sum
   /** After a failure LevelDB refuses writes until it is reopened. */
   #hasFailed = false
@@ -108,9 +117,10 @@ class LevelDisk implements Disk {
   /** Identifies the files that LevelDB has open. */
   #lock: string | null
 
-  constructor(level: Level, folder: string, last: Sum) {
+  constructor(level: Level, folder: string, last: Sum, flushesDrive: boolean) {
     this.#level = level
     this.#folder = folder
+    this.#flushesDrive = flushesDrive
     this.#last = last
     this.#filed = readSumFile(folder)
     this.#lock = lockOf(folder)
@@ -129,6 +139,8 @@ class LevelDisk implements Disk {
     const noted: DiskWrite[] = next === null ? [] : [{ type: 'put', key: SUM, value: Buffer.from(text) }]
     try {
       await this.#level.batch([...batch, ...noted], BATCH_OPTIONS)
+      // This precedes the summary file, which must not record a write that a power cut can still lose.
+      if (this.#flushesDrive) await flushDriveOf(this.#folder)
     } catch (cause) {
       this.#hasFailed = true
       // The write may have reached the disk. Reusing its number would hide the loss of the next write.
@@ -175,6 +187,17 @@ class LevelDisk implements Disk {
 
   close(): Promise<void> {
     return this.#level.close()
+  }
+}
+
+/** On macOS, Node's `fsync` asks for `F_FULLFSYNC`, which makes durable all that was synced on the same drive. */
+async function flushDriveOf(folder: string): Promise<void> {
+  // LevelDB may delete its files at any time, except `LOCK`. Closing a descriptor of that one would release the lock.
+  const handle = await open(folder, 'r')
+  try {
+    await handle.sync()
+  } finally {
+    await handle.close()
   }
 }
 

@@ -3,12 +3,12 @@ import { randomUUID } from 'node:crypto'
 import type { Id } from '../../shared/ring/ids'
 import type { Cancel } from '../chord/ports'
 import { checkClock } from './clock-check'
-import { openDisk } from './disk'
+import { type DiskOptions, openDisk } from './disk'
 import { diskError } from './disk-error'
 import { DAMAGED, DiskStore, DURABLE_STATE, KIND, loadStore, RECORDS, type StoreEnvironment } from './disk-store'
 import { isBlank, unsealed } from './encrypted-disk'
 
-export interface DiskStoreOptions {
+export interface DiskStoreOptions extends DiskOptions {
   /** Called with a message when records are damaged or the disk refuses a write. */
   onError: (text: string) => void
   /** Encrypts the folder's contents. It is fixed when the folder is first used. */
@@ -29,7 +29,7 @@ export async function openDiskStore(
   node: Id | undefined,
   options: DiskStoreOptions
 ): Promise<OpenedStore> {
-  const { disk, identity } = await openDisk(folder, KIND, node, options.onError)
+  const { disk, identity } = await openDisk(folder, KIND, node, options)
   try {
     const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, DURABLE_STATE], folder)
     const store = await loadStore(open, systemEnvironment(options.onError))
