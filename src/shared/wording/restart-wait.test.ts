@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { ABSENCES, restartText } from './restart-wait'
+import { ABSENCES } from '../model/restart-waits'
+import { restartText } from './restart-wait'
 
 const nodeAt = (address: string) => ({ id: '00', address })
 

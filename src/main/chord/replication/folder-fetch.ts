@@ -1,7 +1,7 @@
 /** Fetches the records of one range from all data folders, over as many attempts as that takes (folder-wait.ts). */
 import { inArc } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
-import type { AwaitedNode } from '../../../shared/wording/restart-wait'
+import type { AwaitedNode } from '../../../shared/model/restart-waits'
 import { type Arc, overlaps } from '../arcs'
 import { ChordError } from '../errors'
 import { sameIncarnation } from '../incarnation'

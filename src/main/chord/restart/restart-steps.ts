@@ -1,6 +1,6 @@
 /** The decisions of a restart from data folders, as pure functions (design decision 1). */
 import type { NodeRef } from '../../../shared/model/types'
-import type { MissingNode } from '../../../shared/wording/restart-wait'
+import type { MissingNode } from '../../../shared/model/restart-waits'
 import type { Folder } from './roster'
 
 /**

@@ -1,13 +1,7 @@
 /** What a node waits for, and how it explains that to its operator. */
 import type { NodeRef } from '../../../shared/model/types'
-import {
-  absentText,
-  type AwaitedNode,
-  blockedText,
-  rangeText,
-  restartText,
-  unlistedText
-} from '../../../shared/wording/restart-wait'
+import type { AwaitedNode } from '../../../shared/model/restart-waits'
+import { absentText, blockedText, rangeText, restartText, unlistedText } from '../../../shared/wording/restart-wait'
 import type { Arc } from '../arcs'
 import type { SilentPeer } from '../messages'
 import type { Ring } from '../ring/ring'

@@ -3,7 +3,7 @@ import { type Id, type IdSpace, widthsOfBytes, exactLabel } from '../../../share
 import { MAX_NODES } from '../../../shared/ring/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
 import { reportedProblem } from '../../../shared/wording/node-problems'
-import { silentIn } from '../../../shared/wording/range-waits'
+import { silentIn } from '../../../shared/model/range-waits'
 import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { inParallel } from '../../util/parallel'

@@ -1,6 +1,6 @@
 /** Gives up a silent node, or the data folder of a stopped one, so that no range waits for it. */
 import type { Accepted, Responses } from '../../../shared/api/contract'
-import { foldersAwaitedBy, stoppedWithAwaitedFolder } from '../../../shared/model/awaited-folders'
+import { foldersAwaitedBy, stoppedWithAwaitedFolder } from '../../../shared/model/range-waits'
 import { blankView } from '../../../shared/model/node-view'
 import type { NodeView } from '../../../shared/model/types'
 import { nodeLabel } from '../../../shared/ring/ids'

@@ -2,7 +2,8 @@
 import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
 import { headlineOf } from '../../../shared/wording/node-problems'
-import { awaitedNodes, silentIn, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
+import { awaitedNodes, silentIn } from '../../../shared/model/range-waits'
+import { waitingRanges, waitsText } from '../../../shared/wording/range-waits'
 import { capitalized, plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
 
