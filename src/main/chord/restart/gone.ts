@@ -4,6 +4,7 @@ import type { NodeRef } from '../../../shared/model/types'
 import { severalFoldersText } from '../../../shared/wording/restart-wait'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf } from '../messages'
+import { STAND_IN } from './disk'
 import type { RestartParts } from './parts'
 import * as steps from './restart-steps'
 import type { Folder, Roster } from './roster'
@@ -46,7 +47,7 @@ export async function declareGoneAt(
 }
 
 function standInFor({ folders }: Roster, node: NodeRef): Folder {
-  return folders.find((one) => one.disk === '' && one.node.id === node.id) ?? steps.standIn(node)
+  return folders.find((one) => one.disk === STAND_IN && one.node.id === node.id) ?? steps.standIn(node)
 }
 
 /** An operator has declared a silent node gone. Its folder is lost with it. */

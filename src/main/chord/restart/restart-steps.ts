@@ -1,6 +1,7 @@
 /** The decisions of a restart from data folders, as pure functions (design decision 1). */
 import type { NodeRef } from '../../../shared/model/types'
 import type { MissingNode } from '../../../shared/model/restart-waits'
+import { type NodeDisk, NO_FOLDER, STAND_IN } from './disk'
 import type { Folder } from './roster'
 
 /**
@@ -14,8 +15,7 @@ export type Phase = (typeof PHASES)[number]
 /** What a node says about itself with each part of its roster. */
 export interface Standing {
   readonly phase: Phase
-  /** Empty if it has no folder. */
-  readonly disk: string
+  readonly disk: NodeDisk
   /** Whether all that it has been told is on its disk. */
   readonly isSaved: boolean
   readonly replicas: number
@@ -34,7 +34,7 @@ export interface Contact {
 /** The reply of a node that keeps no roster. */
 export const NO_ROSTER: Standing = {
   phase: 'no-roster',
-  disk: '',
+  disk: NO_FOLDER,
   isSaved: false,
   replicas: 0,
   setsReplicas: false,
@@ -59,7 +59,7 @@ export const declaredGone = (folder: Folder): Folder => ({
 export const released = (folder: Folder): Folder => ({ ...folder, revision: folder.revision + 1, state: 'left' })
 
 /** An entry for a node whose folder is unknown. */
-export const standIn = (node: NodeRef): Folder => ({ disk: '', node, revision: 0, era: 0, state: 'holds' })
+export const standIn = (node: NodeRef): Folder => ({ disk: STAND_IN, node, revision: 0, era: 0, state: 'holds' })
 
 export const standingOf = ({ reply }: Contact): Standing | undefined => (typeof reply === 'string' ? undefined : reply)
 
@@ -69,7 +69,7 @@ export function isOnRing(contact: Contact): boolean {
 }
 
 /** The folder that has saved all that its node was told; undefined if there is none. */
-export function savedDiskOf(contact: Contact): string | undefined {
+export function savedDiskOf(contact: Contact): NodeDisk | undefined {
   const standing = standingOf(contact)
   return standing?.isSaved === true ? standing.disk : undefined
 }
@@ -93,10 +93,12 @@ export function replicasAmong(
 ): number {
   const standings = contacts.flatMap((one) => standingOf(one) ?? [])
   const isNamed = ({ node }: Contact): boolean => named.some(({ address }) => address === node.address)
+  const isHolder = ({ disk }: Standing): boolean =>
+    holders.some((holder) => holder.disk === (disk === NO_FOLDER ? STAND_IN : disk))
   const ofNamed = contacts
     .filter(isNamed)
     .flatMap((one) => standingOf(one) ?? [])
-    .find(({ disk }) => holders.length === 0 || holders.some((holder) => holder.disk === disk))
+    .find((one) => holders.length === 0 || isHolder(one))
   return (standings.find(({ setsReplicas }) => setsReplicas) ?? ofNamed)?.replicas ?? 0
 }
 
@@ -104,7 +106,7 @@ export function replicasAmong(
 export function missingAmong(folders: readonly Folder[], contacts: readonly Contact[]): MissingNode[] {
   const present = new Set(contacts.map((contact) => standingOf(contact)?.disk))
   return folders.flatMap(({ disk, node }): MissingNode[] => {
-    if (disk !== '' && present.has(disk)) return []
+    if (disk !== STAND_IN && present.has(disk)) return []
     const replies = contacts.filter((one) => one.node.address === node.address).map(({ reply }) => reply)
     if (replies.some((reply) => typeof reply !== 'string')) return [{ node, why: 'other-folder' }]
     if (replies.includes('other-release')) return [{ node, why: 'other-release' }]
@@ -124,7 +126,7 @@ export function silentAmong(
   return formerPeers.filter(
     ({ id, address }) =>
       contacts.some(({ node, reply }) => reply === 'silent' && node.id === id && node.address === address) &&
-      !folders.some(({ node, disk, state }) => node.id === id && (disk !== '' || state !== 'left'))
+      !folders.some(({ node, disk, state }) => node.id === id && (disk !== STAND_IN || state !== 'left'))
   )
 }
 
@@ -145,8 +147,7 @@ export function startsRing({ own, isFirst, holders, contacts }: Round): boolean 
   const standings = [own, ...contacts.flatMap((contact) => standingOf(contact) ?? [])]
   if (own.phase !== 'waiting' || standings.some(({ phase }) => phase === 'entering')) return false
   if (holders.length === 0) return isFirst
-  const isWaiting = ({ disk }: Folder): boolean =>
-    disk !== '' && standings.some((one) => one.disk === disk && one.phase === 'waiting')
+  const isWaiting = ({ disk }: Folder): boolean => standings.some((one) => one.disk === disk && one.phase === 'waiting')
   const isFirstHolder = holders.some(({ disk }) => disk === own.disk) && holders.every(({ disk }) => disk >= own.disk)
   return isFirstHolder && holders.every(isWaiting)
 }

@@ -1,5 +1,6 @@
 /** Finds out which data folders of the roster are present, for a range that needs them all. */
 import type { NodeRef } from '../../../shared/model/types'
+import { STAND_IN } from './disk'
 import type { RestartParts } from './parts'
 import type { RollCall } from './ports'
 import { standingOf } from './restart-steps'
@@ -10,7 +11,7 @@ export async function callFolders(
   { keeper, exchange }: RestartParts,
   skips: (node: NodeRef) => boolean
 ): Promise<RollCall> {
-  const listed = (): Folder[] => keeper.others.filter(({ disk, node }) => disk !== '' && !skips(node))
+  const listed = (): Folder[] => keeper.others.filter(({ disk, node }) => disk !== STAND_IN && !skips(node))
   for (;;) {
     const called = listed()
     const found = await exchange.round(called.map(({ node }) => node))
