@@ -22,6 +22,8 @@ export interface Slot {
   isInRoster: boolean
   /** Its neighbours when its last process ended, if it has a folder. */
   formerPeers: readonly NodeRef[]
+  /** The addresses that its process was told to join. */
+  contacts: readonly NodeRef[]
   /** Null unless it has a disk that can fail. */
   disk: SimDisk | null
   node: ChordNode | null

@@ -37,6 +37,7 @@ export const EXTRA_SEEDS: readonly (RunOptions & { readonly seeds: readonly numb
   { events: 3000, replicas: 3, virtualNodes: 3, seeds: [2293] },
   { events: 5000, replicas: 3, clients: 'busy', seeds: [411673, 641851, 10000131, 10000853] },
   { events: 5000, replicas: 3, virtualNodes: 4, clients: 'busy', seeds: [515792] },
+  { events: 5000, replicas: 5, clients: 'drawn', blackouts: true, seeds: [19100051] },
   { events: 2000, replicas: 5, seeds: [2060, 2238] },
   { events: 3000, replicas: 5, seeds: [101, 6353, 800043] },
   { events: 5000, replicas: 5, seeds: [314751, 10000619, 62000942] },
