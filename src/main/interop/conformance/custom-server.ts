@@ -4,6 +4,7 @@ import type { ServerUnaryCall, UntypedServiceImplementation, sendUnaryData } fro
 import { SPACE_160 } from '../../../shared/ring/ids'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
+import { surviveGoaways } from '../../rpc/server/goaway'
 import { decode, encode } from '../../rpc/wire/codec'
 import { METHODS } from '../../rpc/wire/messages'
 import { asIs } from '../../rpc/wire/protos'
@@ -21,6 +22,7 @@ export class CustomServer {
     answers: CustomHandlers,
     refused: (method: Method, error: ChordError) => void = () => undefined
   ): Promise<CustomServer> {
+    surviveGoaways()
     const server = new Server()
     for (const name of Object.keys(answers) as Method[]) addMethod(server, name, answers[name] as never, refused)
     const port = await new Promise<number>((resolve, reject) =>

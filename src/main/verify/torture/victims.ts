@@ -1,4 +1,4 @@
-/** Chooses the nodes that a torture run may kill without leaving the guarantees (docs/internals/replication.md). */
+/** Chooses the nodes that a torture run may kill without leaving the guarantees (docs/run/guarantees.md). */
 import { majorityOf } from '../../../shared/ring/consistency'
 import type { RangeView } from '../../../shared/model/schemas/node'
 import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
