@@ -49,7 +49,7 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
   ])('say what to change if %s names a file that a copy lacks', async (recipe, path) => {
     for (const name of ['ada', 'bob']) addStudent(`lacking/${name}`)
     const { output } = await grade(`lacking/* ${recipe} --no-isolate --out lacking-out`)
-    expect(output).toContain(`Name it by its absolute path: ${path}\n`)
+    expect(output).toContain(`make it absolute: ${path}\n`)
   })
 
   test('do not advise an absolute path for a file that a passing submission has', async () => {
@@ -57,16 +57,16 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     folderWith('present/bob/venv', 'node.py', 'def (')
     const { output } = await grade('present/* --program "python3 venv/node.py" --no-isolate --out present-out')
     expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
-    expect(output).not.toContain('absolute path')
+    expect(output).not.toContain('absolute')
   })
 
-  test('do not advise an absolute path for a file that the command reaches from a subfolder', async () => {
+  test('allow in their advice that a path with `..` may name a file of the submission', async () => {
     folderWith('below/ada', 'node.py', NODE)
     folderWith('below/bob', 'node.py', 'def (')
     const recipe = '--build "mkdir run" --program "cd run && python3 ../node.py"'
     const { output } = await grade(`below/* ${recipe} --no-isolate --out below-out`)
     expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
-    expect(output).not.toContain('absolute path')
+    expect(output).toContain('Unless this path names their own files, make it absolute: ../node.py\n')
   })
 
   test('advise an absolute path for a file outside, although a submission that ignores it passes', async () => {
@@ -76,7 +76,7 @@ describe.skipIf(lacks('python3'))('several submissions', () => {
     const path = '../../shared/config.json'
     const { output } = await grade(`outside/class/* --program "python3 node.py ${path}" --no-isolate --out outside-out`)
     expect(output).toMatch(/ada: 1 of 1[^]*1 needs attention/)
-    expect(output).toContain(`Name it by its absolute path: ${path}\n`)
+    expect(output).toContain(`make it absolute: ${path}\n`)
   })
 
   test('name --env if a command needs a variable that it did not get', async () => {

@@ -229,9 +229,7 @@ function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe
   const paths = recipes.flatMap(pathsOutsideCopy).filter((path) => !hasPass || partsOf(path).includes('..'))
   for (const path of new Set(paths))
     printLine(
-      oneLine(
-        `The submissions ran in copies, which may lack a file of the command. Name it by its absolute path: ${path}`
-      )
+      oneLine(`The submissions ran in copies. Unless this path names their own files, make it absolute: ${path}`)
     )
 }
 
