@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { inspect } from '../../src/main/programs/grading/prepare'
 import { fingerprintOf, isStarter } from '../../src/main/programs/grading/starters'
 import { starterOf } from '../../src/shared/programs/starters'
-import { type Files, folderOf, prepareClass, tgz, zip } from './classes'
+import { type Files, folderOf, fresh, prepareClass, tgz, zip } from './classes'
 
 const textsIn = (folder: string): [string, string][] =>
   readdirSync(join(import.meta.dirname, folder))
@@ -136,7 +136,7 @@ test('of two uploads to Canvas, a later starter does not replace the program', a
 })
 
 test('a folder that is graded in place reports other programs, and needs a copy to replace a starter', async () => {
-  const inPlace = (files: Files) => inspect(folderOf(files), { command: 'python3 node.py' })
+  const inPlace = (files: Files) => inspect(folderOf(files), { command: 'python3 node.py' }, fresh())
   expect(await inPlace({ 'node.py': node('A'), 'x/v2.py': node('B') })).toMatchObject({
     program: { unused: ['x/v2.py'] }
   })

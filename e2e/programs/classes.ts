@@ -10,7 +10,7 @@ import { afterAll } from 'vitest'
 import { ClassReader } from '../../src/main/programs/grading/class-reader'
 import { diskEntry } from '../../src/main/programs/grading/entries'
 import { layoutOf } from '../../src/main/programs/grading/layout'
-import { defaultRecipes, filesOf } from '../../src/main/programs/grading/locate'
+import { defaultRecipes, filesOf, type Located } from '../../src/main/programs/grading/locate'
 import { listArchive, prepare } from '../../src/main/programs/grading/prepare'
 import { submissionsOf } from '../../src/main/programs/grading/submissions'
 
@@ -18,6 +18,9 @@ export type Files = Record<string, string | Uint8Array>
 export const scratch = mkdtempSync(join(tmpdir(), 'torus-class-'))
 afterAll(() => rmSync(scratch, { recursive: true }))
 export const fresh = (): string => mkdtempSync(join(scratch, 'x'))
+
+export const below = (folder: string, files: Files): Files =>
+  Object.fromEntries(Object.entries(files).map(([name, content]) => [`${folder}/${name}`, content]))
 
 export const zip = (files: Files, level: 0 | 6 = 6): Buffer =>
   Buffer.from(
@@ -54,8 +57,9 @@ export async function prepareClass(path: string, recipes = defaultRecipes()) {
       // As in a thread, which receives copies.
       const prepared = await prepare(root, structuredClone(submission), structuredClone(recipes))
       const { program } = prepared
-      const text =
-        typeof program === 'string' ? program : readFileSync(join(program.folder, filesOf(program)[0]!), 'utf8')
+      const textOf = (located: Located): string =>
+        located.file === null ? '' : readFileSync(join(located.folder, filesOf(located)[0]!), 'utf8')
+      const text = typeof program === 'string' ? program : textOf(program)
       return { ...prepared, name, student, root, text }
     })
   )

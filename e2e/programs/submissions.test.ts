@@ -7,13 +7,11 @@ import { withoutPaths } from '../../src/main/programs/grading/graded'
 import { withCode } from '../../src/main/programs/grading/pages'
 import { threadRunner } from '../../src/main/programs/grading/thread'
 import { UNPACK_LIMITS, Unpacker } from '../../src/main/programs/grading/unpack'
-import { type Files, folderOf, fresh, prepareClass, programsOf, scratch, tgz, zip } from './classes'
+import { below, type Files, folderOf, fresh, prepareClass, programsOf, scratch, tgz, zip } from './classes'
 
 describe('finds the submissions in', () => {
   const canvas = { 'ada_101_1_node.py': 'A', 'bob_102_2_code.zip': zip({ 'src\\node.py': 'B' }) }
   const moodle = { 'Ada_7_assignsubmission_file/node.py': 'A', 'Bob_8_assignsubmission_file_node.py': 'B' }
-  const below = (folder: string, files: Files): Files =>
-    Object.fromEntries(Object.entries(files).map(([name, is]) => [`${folder}/${name}`, is]))
   test.each<[string, Files, Record<string, string>]>([
     ['a download of Canvas', { ...canvas, '.DS_Store': '', '.directory': '' }, { ada_101: 'A', bob_102: 'B' }],
     [
@@ -160,7 +158,7 @@ describe('a thread', () => {
   function run(script: string, signal = new AbortController().signal, ms = 60_000): Promise<unknown> {
     const entry = join(fresh(), 'worker.cjs')
     writeFileSync(entry, script)
-    return threadRunner(entry, signal, ms)('inspect', '', { command: '' })
+    return threadRunner(entry, signal, ms)('inspect', '', { command: '' }, '')
   }
 
   test.each([

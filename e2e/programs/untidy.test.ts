@@ -152,8 +152,8 @@ const FOLDERS: Record<string, Untidy> = {
   }
 }
 const NAMES = Object.keys(FOLDERS).sort()
-/** An archive that was not opened may hold a program that passes the second level. */
-const DOUBTED = ['archive-in-a-subfolder', 'backup']
+/** Another program, or an archive that cannot be opened, might pass the second level. */
+const DOUBTED = ['backup', 'unsupported-archive']
 
 function create(name: string, { files, links = {}, finish }: Untidy): void {
   const folder = join(scratch, 'class', name)
@@ -196,11 +196,11 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
     ))
 
   test.each([
-    ['backup', 'backup.zip, cut.zip'],
-    ['archive-in-a-subfolder', 'submit/final.zip'],
-    ['unsupported-archive', 'logs.7z']
-  ])('name the archives of %s that were not graded', (name, archives) =>
-    expect(alone.find((row) => row['submission'] === name)?.['remarks']).toContain(`nothing in ${archives}`)
+    ['backup', /Another program in backup.zip was not graded.*cut.zip was not unpacked/],
+    ['archive-in-a-subfolder', /^$/],
+    ['unsupported-archive', /logs.7z was not unpacked/]
+  ])('name the archives of %s that may hold another program', (name, remarks) =>
+    expect(alone.find((row) => row['submission'] === name)?.['remarks']).toMatch(remarks)
   )
 
   test('need attention for an archive only if they lose points, whatever the command names', async () => {
@@ -234,7 +234,7 @@ describe.skipIf(lacks('python3') || lacks('make'))('untidy folders', () => {
       expect(await rowsOf(`needy/* ${program} --no-isolate`)).toMatchObject([
         { status: 'needs attention', remarks: expect.stringContaining('did not start') },
         { status: 'needs attention', remarks: expect.stringContaining('did not start') },
-        { status: 'needs attention', remarks: expect.stringContaining('may need a package of .venv') },
+        { status: 'needs attention', remarks: expect.stringContaining('imports extra, but ran without') },
         { status: 'graded', score: '0' }
       ])
   })

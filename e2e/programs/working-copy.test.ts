@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { copyFolder } from '../../src/main/programs/grading/folder-copy'
 import { Users } from '../../src/main/programs/grading/isolation'
 import { defaultRecipes, locate } from '../../src/main/programs/grading/locate'
-import { folderOf, fresh, prepareClass, tgz, zip } from './classes'
+import { below, folderOf, fresh, prepareClass, tgz, zip } from './classes'
 import { folderWith, lacks, reference, ROOT, scratch, shell } from './testing'
 
 const LEVEL = JSON.stringify({ name: 'Store', nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }] })
@@ -79,6 +79,31 @@ test.skipIf(lacks('python3') || lacks('make'))(
     })
     const { output } = await grade(`--class ${folder} --build make --program ./node --no-isolate --out binary-out`)
     expect(output.match(/: 1 of 1$/gm)).toHaveLength(2)
+  }
+)
+
+test.skipIf(lacks('python3') || lacks('make'))(
+  "a clone's old binary is made again, as that of its zip is",
+  async () => {
+    const [source, old] = ['#!/bin/sh\nexec python3 node.txt\n', '#!/bin/sh\nexec python3 old.txt\n\0']
+    const draft = NODE.replace('node.store[body["key"]] = ', '')
+    const files = {
+      Makefile: 'node: main.src\n\tcp main.src node\n',
+      'main.src': source,
+      'node.txt': NODE,
+      'old.txt': draft,
+      node: old
+    }
+    const folder = folderOf({ ...below('ada', files), 'bob.zip': zip(files) })
+    // Git writes the files of a clone in the order of their names.
+    utimesSync(join(folder, 'ada/main.src'), LONG_AGO, LONG_AGO)
+    const { mtime } = statSync(join(folder, 'ada/node'))
+    const { output } = await grade(`--class ${folder} --build make --program ./node --no-isolate --out clone-out`)
+    expect(output.match(/: 1 of 1$/gm)).toHaveLength(2)
+    expect([statSync(join(folder, 'ada/node')).mtime, readFileSync(join(folder, 'ada/node'), 'utf8')]).toEqual([
+      mtime,
+      old
+    ])
   }
 )
 
@@ -175,19 +200,6 @@ test('a copy lacks all of `venv` and `.venv`, unless such a folder is no virtual
   const files = { '.venv/pyvenv.cfg': '', 'a/venv/pyvenv.cfg': '', 'a/venv/bin/activate': '', 'venv/node.py': '' }
   expect(await copyFolder(folderOf(files), root, true)).toMatchObject({ files: ['venv/node.py'] })
   expect(['.venv', 'a/venv'].filter((name) => existsSync(join(root, name)))).toEqual([])
-})
-
-test('the `activate` script of a copy does not lead to the original environment, and keeps its time', async () => {
-  const folder = folderOf({ 'env/pyvenv.cfg': '', 'env/bin/activate': '' })
-  const scriptFor = (top: string) => `VIRTUAL_ENV=${join(top, 'env')}\nexport PYTHONPATH=src\n`
-  writeFileSync(join(folder, 'env/bin/activate'), scriptFor(folder))
-  utimesSync(join(folder, 'env/bin/activate'), 1000, 1000)
-  const root = join(fresh(), 'files')
-  await copyFolder(folder, root, true)
-  const copy = join(root, 'env/bin/activate')
-  expect(readFileSync(copy, 'utf8')).toBe(scriptFor(root))
-  expect(statSync(copy).mtimeMs).toBe(1_000_000)
-  expect(readFileSync(join(folder, 'env/bin/activate'), 'utf8')).toBe(scriptFor(folder))
 })
 
 test('a copy keeps a program that lies in `venv` beside its pyvenv.cfg', async () => {

@@ -4,7 +4,7 @@ set -euo pipefail
 
 # Add your students' compilers here.
 apt-get update
-DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends python3 npm libatomic1
+DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends python3 python3-venv npm libatomic1
 
 npm install --global --prefix /usr/local --ignore-scripts /autograder/source/torus-lab-*.tgz
 
