@@ -14,7 +14,7 @@ const STARTER = readFileSync(join(ROOT, 'resources/starters/node.py'), 'utf8')
 const HANDOUT = zip({
   'hw/node.py': STARTER,
   'hw/run.sh': 'python3 node.py\n',
-  'hw/README.md': 'Set in_reply_to (see below).'
+  'hw/README.txt': 'Set in_reply_to (see below).'
 })
 const FIGURES = zip({ 'hops.png': '', 'plot.py': 'for tick in ticks(): pass', 'trace.json': '{"in_reply_to": 1}' })
 
@@ -63,7 +63,7 @@ const SPLIT = { 'node.py': 'import ring\nprint("in_reply_to")', 'ring.py': 'size
 
 test.each<[string, string, Files, Files, boolean]>([
   ['another version of a module', 'python3 node.py', SPLIT, { ...SPLIT, 'ring.py': 'size = 2' }, true],
-  ['the same modules and a report', 'python3 node.py', SPLIT, { ...SPLIT, 'report.md': 'Chord' }, false],
+  ['the same modules and a report', 'python3 node.py', SPLIT, { ...SPLIT, 'report.pdf': 'Chord' }, false],
   ['a node that uses a shared library', 'python3 node.py', { 'node.py': 'a' }, { 'node.py': 'b' }, true],
   ['a node that was saved as text', 'python3 node.py', SPLIT, { 'final.txt': NODE }, true],
   ['only tests', 'python3 node.py', SPLIT, { 'test_node.py': NODE }, false],
