@@ -56,7 +56,7 @@ export function started(own: Folder | undefined, wasUnlisted: boolean): EntrySta
   return { stage: 'searching', isUnlisted, silent: null, searched: [], wasHolder, wasUnknown }
 }
 
-/** A round of calls has found no ring. One that the node was about to join may have stopped. */
+/** A round of calls has found no ring, or a join has timed out. The ring that the node was about to join may have stopped. */
 export const foundNoRing = (state: EntryState): EntryState => ({ ...state, stage: 'searching' })
 
 /** The node has finished the work of such a round. */
@@ -81,9 +81,6 @@ export function sawEntry(state: EntryState, own: Folder | undefined, isOnRing: b
 
 /** The node is on the ring. */
 export const entered = (state: EntryState): EntryState => ({ ...state, stage: 'entered' })
-
-/** A join has timed out, and the node looks for its ring again. */
-export const timedOut = foundNoRing
 
 /** The ring has rejected the join. A ring that is closed, or has had this folder, may still need its records. */
 export function rejected(state: EntryState, isClosed: boolean): EntryState {
