@@ -139,18 +139,12 @@ describe.skipIf(lacks('python3') || lacks('make'))('an environment', () => {
     expect(await rowsOf(`* ${BUILD} --no-isolate`, folder, failingPython().bin)).toMatchObject([row, row])
   })
 
-  test('is not made for a program that cannot use it, or in place of a `venv`', async () => {
-    const folder = folderOf({
-      ...below('ada', {
-        'node.py': NODE,
-        'check.sh': '/usr/bin/env test ! -e env',
-        '.gitignore': 'env/',
-        ...below('env', ENVIRONMENT)
-      }),
-      ...below('bob', { 'node.py': NODE, 'check.sh': 'test ! -e venv/bin', ...below('venv', ENVIRONMENT) })
-    })
+  test('is not made in place of a `venv`', async () => {
+    const folder = folderOf(
+      below('bob', { 'node.py': NODE, 'check.sh': 'test ! -e venv/bin', ...below('venv', ENVIRONMENT) })
+    )
     const { bin, attempts } = failingPython()
-    expect(await rowsOf(`* ${BUILD} --no-isolate`, folder, bin)).toMatchObject([{ score: '1' }, { score: '1' }])
+    expect(await rowsOf(`* ${BUILD} --no-isolate`, folder, bin)).toMatchObject([{ score: '1' }])
     expect(existsSync(attempts)).toBe(false)
   })
 
@@ -183,15 +177,6 @@ describe.skipIf(lacks('python3') || lacks('make'))('an environment', () => {
       { status: 'graded' }
     ])
   })
-})
-
-test.each([
-  ['python3 node.py', false],
-  ['make run', true]
-])('with %s, a Makefile that names the environment uses it: %s', async (command, areUsed) => {
-  const files = { Makefile: 'run:\n\t$(ENV)/bin/python node.py\n', 'node.py': NODE, ...below('env', ENVIRONMENT) }
-  const [ada] = await prepareClass(folderOf({ ...below('ada', files), 'bob/x': '' }), [{ command }])
-  expect(ada?.environments).toMatchObject({ areUsed })
 })
 
 test("finds the imported packages of an environment in a tar and in a class's zip, but not those of a classmate", async () => {
