@@ -63,6 +63,8 @@ const SPLIT = { 'node.py': 'import ring\nprint("in_reply_to")', 'ring.py': 'size
 
 test.each<[string, string, Files, Files, boolean]>([
   ['another version of a module', 'python3 node.py', SPLIT, { ...SPLIT, 'ring.py': 'size = 2' }, true],
+  ['only a corrected module', 'python3 node.py', SPLIT, { 'fix/ring.py': 'size = 2' }, true],
+  ['another node among its libraries', 'python3 node.py', SPLIT, { 'node_modules/a/node.py': NODE }, false],
   ['the same modules and a report', 'python3 node.py', SPLIT, { ...SPLIT, 'report.pdf': 'Chord' }, false],
   ['a node that uses a shared library', 'python3 node.py', { 'node.py': 'a' }, { 'node.py': 'b' }, true],
   ['a node that was saved as text', 'python3 node.py', SPLIT, { 'final.txt': NODE }, true],
@@ -105,8 +107,33 @@ test.each<[string, Files, string[]]>([
   }
 })
 
-test('a build finds the files of the archives if the folder has no node of its own', async () => {
-  const folder = folderOf({ 'ada/Makefile': '', 'ada/src.zip': zip({ 'node.c': C(1) }), 'bob/x': '' })
-  const [ada] = await prepareClass(folder, [{ build: 'make', command: 'make run' }])
-  expect(globSync('*/node.c', { cwd: ada!.root })).toHaveLength(1)
+test.each<Files>([{}, { 'test_node.py': NODE }, { 'node.py': STARTER }])(
+  'a build finds the files of the archives if the folder has no node of its own: %#',
+  async (beside) => {
+    const folder = folderOf({
+      ...below('ada', { ...beside, Makefile: '', 'src.zip': zip({ 'node.c': C(1) }) }),
+      'bob/x': ''
+    })
+    const [ada] = await prepareClass(folder, [{ build: 'make', command: 'make run' }])
+    expect(globSync('*/node.c', { cwd: ada!.root })).toHaveLength(1)
+    expect(ada?.remarks).toEqual([])
+  }
+)
+
+test('an archive keeps its time, because a Makefile may unpack it', async () => {
+  const folder = folderOf({ 'ada/node.py': NODE, 'ada/src.zip': zip({ 'ring.py': '' }), 'bob/x': '' })
+  const [ada] = await prepareClass(folder, [{ build: 'make', command: 'python3 node.py' }])
+  expect(statSync(join(ada!.root, 'src.zip')).mtimeMs).toBeCloseTo(statSync(join(folder, 'ada/src.zip')).mtimeMs, -1)
+})
+
+test('a compressed table holds no code, and the libraries of an idle archive are not unpacked', async () => {
+  const packed = {
+    'old.zip': zip({ 'node_modules/a/index.js': '' }),
+    'old.tgz': await tgz([{ name: 'node_modules/b.js' }, ''])
+  }
+  const [ada] = await prepareClass(
+    folderOf({ ...below('ada', { 'node.py': NODE, 'hops.csv.xz': '', ...packed }), 'bob/x': '' })
+  )
+  expect(ada?.mayLackCode).toBe(false)
+  expect(ada?.files.filter((file) => file.includes('node_modules'))).toEqual([])
 })

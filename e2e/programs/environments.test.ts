@@ -81,6 +81,19 @@ describe.skipIf(lacks('python3') || lacks('make'))('a Makefile that runs pip', (
     expect(globSync('lib/*/site-packages/course-*', { cwd: teacher })).toEqual([expect.stringContaining('course-2')])
   })
 
+  test("finds the student's packages if it installs nothing, but prefers the teacher's", async () => {
+    const files = {
+      Makefile: 'env/bin/python:\n\tfalse\n',
+      'run.sh': 'exec env/bin/python node.py',
+      'node.py': `import extra\n${needing(2)}`,
+      ...below('env', { ...ENVIRONMENT, 'lib/python3.11/site-packages/course.py': 'for another system' })
+    }
+    expect(await pointsOf(folderOf({ ...below('ada', files), 'bob.zip': zip(files) }))).toEqual([
+      ['1', ''],
+      ['1', '']
+    ])
+  })
+
   test("in an archive leaves the teacher's package to a classmate's environment", async () => {
     const packed = (version: number): Buffer => zip({ ...project('env', version), ...below('env', ENVIRONMENT) })
     expect(await pointsOf(folderOf({ 'ada.zip': packed(1), 'bob.zip': packed(2) }))).toEqual([
@@ -157,6 +170,14 @@ describe.skipIf(lacks('python3') || lacks('make'))('an environment', () => {
     })
     symlinkSync(process.execPath, join(folder, 'ada/bin/python3'))
     expect(await rowsOf('ada', folder)).toMatchObject([{ score: '0', status: 'graded' }])
+  })
+
+  test('makes a missing module need attention, even if no package has its name', async () => {
+    const lazy = NODE.replace('node.store[body["key"]] = ', '__import__("editable"); node.store[body["key"]] = ')
+    const folder = folderOf(below('ada', { 'node.py': lazy, ...below('venv', ENVIRONMENT) }))
+    expect(await rowsOf('ada --no-isolate', folder)).toMatchObject([
+      { status: 'needs attention', remarks: expect.stringContaining('may need a package') }
+    ])
   })
 
   test('whose package the program imports makes lost points need attention, whatever the error', async () => {

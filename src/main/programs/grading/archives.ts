@@ -1,5 +1,6 @@
 /** Decides what the archives in a submission's folder mean for its grade and its build. */
-import { isProtocolCode, Sources } from './candidates'
+import { existsSync } from 'node:fs'
+import { Sources } from './candidates'
 import { innermost, type Located } from './locate'
 import { isPacked, pathBelow, removeFromCopy } from './unpack'
 
@@ -11,9 +12,20 @@ const within = (archive: string, files: Iterable<string>): string[] =>
 export const archivesAmong = (files: readonly string[], named: readonly string[]): string[] =>
   files.filter((file) => isPacked(file) && !named.includes(file))
 
-/** The archives that the program does not run from. */
-export const idleAmong = (root: string, archives: readonly string[], { folder }: Located): string[] =>
-  archives.filter((archive) => !folder.startsWith(folderOf(root, archive)))
+/**
+ * The archives that the program does not run from. If the folder's `own` files have no node, a build or a script may find
+ * one among the files of any archive.
+ */
+export function idleAmong(
+  root: string,
+  archives: readonly string[],
+  own: readonly string[],
+  program: Located
+): string[] {
+  const mayUseAny = program.file === null && archives.some((one) => existsSync(folderOf(root, one)))
+  if (mayUseAny && !new Sources(root, own, []).holdNode()) return []
+  return archives.filter((archive) => !program.folder.startsWith(folderOf(root, archive)))
+}
 
 /** Those of the archives that hold another program, which may be the final one, unless `program` lists it already. */
 export function withOtherNodes(
@@ -24,22 +36,12 @@ export function withOtherNodes(
 ): string[] {
   const own = saved.difference(new Set(archives.flatMap((archive) => within(archive, saved))))
   return archives.filter(
-    (one) => within(one, program.unused).length === 0 && sources.holdOtherNode(within(one, saved), own)
+    (one) => within(one, program.unused).length === 0 && sources.holdOtherNode(within(one, saved), own, program.file)
   )
 }
 
-/**
- * Removes the unpacked files of the `idle` archives from the copy, because a build may take all sources below its folder.
- * They stay if the folder's `own` files have no node, which such a build then finds among them.
- */
-export function withoutUnpacked(
-  root: string,
-  idle: readonly string[],
-  own: readonly string[],
-  program: Located
-): Located {
-  if (idle.length === 0 || (program.file === null && !new Sources(root, own, []).code().some(isProtocolCode)))
-    return program
+/** Removes the unpacked files of the `idle` archives from the copy, because a build may take all sources below its folder. */
+export function withoutUnpacked(root: string, idle: readonly string[], program: Located): Located {
   for (const archive of idle) removeFromCopy(folderOf(root, archive))
-  return program.file === null ? { ...program, folder: innermost(root, program) } : program
+  return idle.length > 0 && program.file === null ? { ...program, folder: innermost(root, program) } : program
 }
