@@ -1,5 +1,5 @@
 /**
- * Recognizes four limits of the protocol (docs/internals/replication.md) by their causes. Each rule requires that the
+ * Recognizes four limits of the protocol (docs/internals/correctness.md) by their causes. Each rule requires that the
  * nodes could not have known better, so the same symptom from any other cause still fails the run.
  */
 import { type Id, inArc } from '../../../shared/ring/ids'
