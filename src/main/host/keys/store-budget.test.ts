@@ -66,3 +66,20 @@ it('is half full once half of any limit of its thread is used up', () => {
   store.set(record('a', 0))
   expect(store.isHalfFull).toBe(false)
 })
+
+it.each([
+  [4, 10_000],
+  [2, 5000]
+])('with a heap of %i GiB, tombstones that fill half of the limit leave room for %i bytes', (gib, space) => {
+  const budget = new StoreBudget(10_000)
+  budget.exemptTombstones(gib * 2 ** 30)
+  const tombstone = { ...record('a'.repeat(4744), 0), deleted: true }
+  budget.changed(undefined, tombstone)
+  expect(() => budget.check(space, 1)).not.toThrow()
+  expect(() => budget.check(space + 1, 1)).toThrow('full')
+  // Further tombstones count in full, as does a key that is written again.
+  budget.changed(undefined, tombstone)
+  expect(() => budget.check(space - 4999, 2)).toThrow('full')
+  for (let i = 0; i < 2; i++) budget.changed(tombstone, { ...tombstone, deleted: false })
+  expect(() => budget.check(1, 2)).toThrow('full')
+})
