@@ -27,7 +27,9 @@ export async function keySpanOf(
   // Capture the changes and the replicas in the same tick: the work below yields to the event loop.
   const changed = history.between(startMs, endMs)
   // Expiry is evaluated later, when a specific time is queried.
-  const { entries } = isWhole ? await history.at(startMs, 0, now) : { entries: [] }
+  const { entries: every } = isWhole ? await history.at(startMs, 0, now) : { entries: [] }
+  const hasValue = (entry: (typeof every)[number]): boolean => entry.replicas.some(({ deleted }) => !deleted)
+  const entries = every.length > MAX_SNAPSHOT_KEYS ? every.filter(hasValue) : every
   if (entries.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a recording: ${entries.length} (limit ${MAX_SNAPSHOT_KEYS})`)
   const replicas: [number, number][] = []

@@ -2,8 +2,7 @@
 import { indentChars } from '../../../shared/formats/json-parts'
 import type { Snapshot, SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { LabState } from '../../../shared/model/types'
-import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
-import { failureOf, LabFailure } from '../../host/protocol/failure'
+import { failureOf } from '../../host/protocol/failure'
 import type { RingRecords } from '../../host/protocol/operations'
 import { withSum } from '../../recorder/checksum'
 import type { Recording } from '../../recorder/recording'
@@ -12,7 +11,7 @@ import { Pacer } from '../../util/pace'
 import type { LabContext } from '../lab-context'
 import { isUp } from '../ring/ring-plan'
 import { type ExportFacts, exportWarning } from './export-warning'
-import { type RecordingSource, recordsAt, ringNow } from './moments'
+import { type RecordingSource, fitting, recordsAt, ringNow } from './moments'
 
 /** How many events a snapshot includes. */
 const SNAPSHOT_EVENTS = 5000
@@ -35,10 +34,8 @@ const countUnreadFolders = ({ unreadFolders }: LabContext, { nodes }: LabState):
 /** The live ring, once it is filled. */
 export async function draftNow(lab: LabContext): Promise<Draft> {
   const isRefilling = !(await lab.ring.filled())
-  const { state, records, unread, lost } = await ringNow(lab)
-  // Refuse to write a snapshot that could not be read back.
-  if (records.length > MAX_SNAPSHOT_KEYS)
-    throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
+  const { state, records: all, unread, lost } = await ringNow(lab)
+  const records = fitting(all)
   // A snapshot has the records of hung nodes.
   const missing = new Set(lost.flatMap(({ key, cause }) => (cause === 'hung' ? [] : key)))
   const olderKeys = missing.size === 0 ? 0 : records.filter(({ key, deleted }) => !deleted && missing.has(key)).length

@@ -1,4 +1,5 @@
 /** Resolves the recording that a command names, live or opened, and reads its state and keys at a past moment. */
+import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { KeyHistoryView, KeyRow } from '../../../shared/api/responses'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
@@ -129,8 +130,13 @@ export async function recordsAt(source: RecordingSource, atMs: number): Promise<
   const { past, nodes } = pastOf(source, atMs)
   // If no node was up, there may have been no host to track keys.
   const read = [...nodes.values()].some(isUp) ? await source.keys.records(past) : { records: [] }
-  const { records } = read
-  if (records.length > MAX_SNAPSHOT_KEYS)
-    throw new LabFailure('invalid', `too many keys: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
-  return read
+  return { ...read, records: fitting(read.records) }
+}
+
+/** The records without their tombstones, if they are too many for a snapshot. Throws LabFailure if they still are. */
+export function fitting(records: SnapshotRecord[]): SnapshotRecord[] {
+  const fewer = records.length > MAX_SNAPSHOT_KEYS ? records.filter(({ deleted }) => !deleted) : records
+  if (fewer.length > MAX_SNAPSHOT_KEYS)
+    throw new LabFailure('invalid', `too many keys for a snapshot: ${fewer.length} (limit ${MAX_SNAPSHOT_KEYS})`)
+  return fewer
 }
