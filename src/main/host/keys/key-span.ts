@@ -28,7 +28,8 @@ export async function keySpanOf(
   const changed = history.between(startMs, endMs)
   // Expiry is evaluated later, when a specific time is queried.
   const { entries: every } = isWhole ? await history.at(startMs, 0, now) : { entries: [] }
-  const hasValue = (entry: (typeof every)[number]): boolean => entry.replicas.some(({ deleted }) => !deleted)
+  // As in a snapshot, tombstones alone must not make the keys too many.
+  const hasValue = ({ replicas }: HeldKey): boolean => replicas.some(({ deleted }) => !deleted)
   const entries = every.length > MAX_SNAPSHOT_KEYS ? every.filter(hasValue) : every
   if (entries.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a recording: ${entries.length} (limit ${MAX_SNAPSHOT_KEYS})`)

@@ -79,7 +79,10 @@ const FORGET: Action = {
   act: forgetNode
 }
 
-/** The actions to offer for a node in its state. Those that do not apply at the moment are shown disabled. `isAwaited`: a range waits for its data folder. */
+/**
+ * The actions to offer for a node in its state. Those that do not apply at the moment are shown disabled. `isAwaited`
+ * says whether a range waits for its data folder.
+ */
 export function actionsOf(node: NodeView, isAwaited: boolean): Action[] {
   if (isProgramNode(node))
     return meets(node, 'gone') ? [RESTART_PROGRAM, FORGET] : [CRASH, node.state === 'hung' ? RESUME : HANG]
